@@ -77,16 +77,9 @@ def _pages() -> tuple[tuple[str, str], ...]:
 @cache
 def packaged() -> Mapping[str, Path]:
     """family/name of each file in protocols/, but for siblings such as paxos_wrong."""
-    files = [p for p in sorted(PROTOCOLS.glob("*/*.py")) if not p.name.startswith("_")]
-    stems = {(p.parent.name, p.stem) for p in files}
-    return {
-        f"{p.parent.name}/{p.stem}": p
-        for p in files
-        if not any(
-            (p.parent.name, p.stem.removesuffix(end)) in stems and p.stem.endswith(end)
-            for end in ("_wrong", "_traitor")
-        )
-    }
+    found = {f"{path.parts[-2]}/{path.stem}": path for path in PROTOCOLS.glob("*/[!_]*.py")}
+    siblings = {f"{name}{end}" for name in found for end in ("_wrong", "_traitor")}
+    return {name: found[name] for name in sorted(found.keys() - siblings)}
 
 
 def offered() -> dict[str, str]:

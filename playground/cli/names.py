@@ -15,12 +15,11 @@ Completion = tuple[str, str]
 
 def known(name: str) -> bool:
     """Is it the name of a scenario or protocol, or at least no other word?"""
-    short = {full.split("/")[1] for full in protocol_index.packaged()}
     return (
         "/" in name
         or name.lower().endswith((".py", ".toml"))
-        or name in short
         or scenarios.exists(name)
+        or name in {full.split("/")[1] for full in protocol_index.packaged()}
         or comparisons.exists(name)
     )
 

@@ -15,7 +15,6 @@ from playground.core import CannotStep
 from playground.scripts.expectations import Expectation, check, compare, flat, surprises
 from playground.scripts.fields import node_and_field
 from playground.scripts.proof import proof
-from playground.search.behaviour import two_faced
 from playground.session.branch import Branch
 from playground.session.long_run import Cancelled, LongTask, Parts, carry_out, steps_of
 from playground.session.session import Session
@@ -181,16 +180,25 @@ class Playback:
 
     def finish(self, begun: LongTask[Taken]) -> Played:
         """That was the next step of the script, or is when this returns.  Raises BadInput."""
+        number, steps = self._complete(begun)
+        step = self.scenario.step[number]
+        expected = self._compared(number + 1, step.expect, "step", number, "expect")
+        return Played(number + 1, step, steps, expected)
+
+    def skip(self) -> None:
+        """Carry out the next step, but do not check what it expects.  Raises BadInput."""
+        self._complete(self.begin())
+
+    def _complete(self, begun: LongTask[Taken]) -> tuple[int, range]:
+        """Returns the index of that step in the script, and the session's steps that it took."""
         taken = begun.finish()
         assert taken is not None, "a step that was stopped is not done"
         number = taken.number
         self._ended(number, self._mark(taken.first - 1))
         self.proof(number + 1)
-        step = self.scenario.step[number]
         steps = range(taken.earliest, self.session.history.step + 1)
         self._warn_of_chance(number, steps)
-        expected = self._compared(number + 1, step.expect, "step", number, "expect")
-        return Played(number + 1, step, steps, expected)
+        return number, steps
 
     def _warn_of_chance(self, number: int, taken: range) -> None:
         """Warns if the same steps, taken again, come to something else: then undo, saved runs and
@@ -202,6 +210,8 @@ class Playback:
             *_, (_, again) = history.skim(taken[0], taken[-1])
             if again.state.world == history.state.world:
                 return
+        from playground.search.behaviour import two_faced
+
         walks = (history.walk(taken[0], taken[-1]) for _ in range(2))
         for (_, one), (_, other) in zip(*walks, strict=True):
             for a, b in zip(one.step.node_steps, other.step.node_steps, strict=False):

@@ -6,7 +6,6 @@ import ast
 import textwrap
 from collections.abc import Iterator, Mapping
 from copy import deepcopy
-from dataclasses import dataclass
 from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
@@ -14,7 +13,7 @@ from typing import Any, NamedTuple
 from playground.protocol import Event, Role
 from playground.protocol.roles import twin
 from playground.text.styled_text import clip, short
-from playground.values import Map
+from playground.values import Map, Record
 from playground.views.view import handler
 
 RISKY = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
@@ -35,8 +34,7 @@ class GuardResult(NamedTuple):
     wants: Mapping[str, Any] = Map()
 
 
-@dataclass(frozen=True)
-class Guard:
+class Guard(Record):
     """A condition, how it is told, and what stands in that for a value, with the value's code.
 
     parts    of `a and b`, or of `a or b`

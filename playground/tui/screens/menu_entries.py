@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -14,6 +13,7 @@ from playground.text.encodings import text_of
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, prose, visible
 from playground.tui.lazy import later
+from playground.values import Record, replace
 
 if TYPE_CHECKING:
     from playground.catalog import scenario
@@ -62,8 +62,7 @@ FIRST = (
 """For those who open the menu for the first time: these need no other lesson before them."""
 
 
-@dataclass(frozen=True)
-class MenuEntry:
+class MenuEntry(Record):
     """One thing to open; `kind` is "protocol", "scenario", "comparison", "course" or "continue".
 
     `protocol` is the name of the one that it is, or plays; `more` what it is also found by.
@@ -128,7 +127,8 @@ def _packaged() -> list[MenuEntry]:
     tasks = [
         _scenario(name, path, scenarios.CHALLENGES) for name, path in scenarios.challenges().items()
     ]
-    return [*lectures, *tasks, *found, *map(_comparison, comparisons.names())]
+    compared = [_comparison(name, path) for name, path in sorted(comparisons.files().items())]
+    return [*lectures, *tasks, *found, *compared]
 
 
 def _difficulty(lesson: MenuEntry) -> tuple[bool, bool]:
@@ -160,7 +160,7 @@ def _yours() -> list[MenuEntry]:
 
 
 def _scenario(name: str, path: Path, family: str) -> MenuEntry:
-    """Without reading the file as TOML: there are a hundred before the menu is there."""
+    """Without reading the file as TOML: there are hundreds before the menu is there."""
     try:
         source = text_of(path)
     except BadInput:  # a file that lies here by chance may be closed to us
@@ -173,8 +173,8 @@ def _scenario(name: str, path: Path, family: str) -> MenuEntry:
     return MenuEntry("scenario", name, family, title or name, lesson, protocol, more)
 
 
-def _comparison(name: str) -> MenuEntry:
-    source = text_of(comparisons.find(name))
+def _comparison(name: str, path: Path) -> MenuEntry:
+    source = text_of(path)
     title, lesson = _key(source, "title"), _key(source, "lesson")
     more = " ".join(["side by side", *re.findall(r'"([a-z]+/\w+)"', source)])
     return MenuEntry("comparison", f"compare/{name}", "compare", title or name, lesson, more=more)

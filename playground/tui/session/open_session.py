@@ -70,7 +70,8 @@ class OpenSession:
     def _go_to(self, number: int) -> None:
         """Carry out the script up to this step; all of it can be undone."""
         while self.scripted and self.playback is not None and self.playback.done < number:
-            self.finish(self.begin())
+            self.playback.skip()
+            self.journal.script(self.playback.done, self.playback.first)
 
     @classmethod
     def resumed(cls, resuming: LongTask[Resumed]) -> OpenSession:

@@ -15,6 +15,7 @@ from typing import ClassVar
 from rich.cells import cell_len
 from rich.segment import Segment
 from rich.style import Style
+from textual.color import Color
 from textual.geometry import Region, Size
 from textual.strip import Strip
 from textual.widget import Widget
@@ -77,6 +78,7 @@ class Lines(Scrolling):
         self._lines: Sequence[Line] = ()
         self._strips: dict[object, Strip] = {}
         self._looks: dict[tuple[str, bool], Style] = {}
+        self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
         self._known: dict[int, Line] = {}  # lines that were asked for since the last change
         self._wanted: list[_Row] = []  # as they should be on the screen, unless that is stale
         self._seen: object = ()  # from where: if that changes, all of them do
@@ -271,6 +273,7 @@ class Lines(Scrolling):
     def notify_style_update(self) -> None:
         self._strips.clear()
         self._looks.clear()
+        self._plain = None
         self._seen, self._stale = (), True
         super().notify_style_update()
 
@@ -327,7 +330,8 @@ class Lines(Scrolling):
         """How a tag looks on this terminal, on the line with the cursor or on another one."""
         look = self._looks.get((tag, cursor))
         if look is None:
-            look, ground = self.rich_style, self.background_colors[1]
+            self._plain = self._plain or (self.rich_style, self.background_colors[1])
+            look, ground = self._plain
             if tag:
                 styles = self.app.get_component_styles(f"lines--{tag.removeprefix(TINTED)}")
                 if tag.startswith(TINTED):
@@ -344,7 +348,7 @@ class Lines(Scrolling):
                 over = self.get_component_rich_style("lines--cursor")
                 look += Style(bgcolor=over.bgcolor)
             for line_filter in self.get_line_filters():  # NO_COLOR, ANSI colours
-                [segment] = line_filter.apply([Segment(" ", look)], self.background_colors[1])
+                [segment] = line_filter.apply([Segment(" ", look)], self._plain[1])
                 look = segment.style or look
             self._looks[tag, cursor] = look
         return look
