@@ -10,7 +10,7 @@ from textual.binding import Binding
 from playground.catalog.config import Config, config_path, load
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
-from playground.tui.keys.actions import COMPARE, LECTURE, MENU, PLAY, REMAPPED
+from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, MENU, PLAY, REMAPPED
 from playground.tui.keys.keymap import MOVING, keymap
 from playground.tui.keys.keynames import named, printed
 from playground.tui.session.open_session import OpenSession
@@ -144,3 +144,22 @@ async def test_keys_of_actions_need_no_quotation_marks_and_may_be_characters() -
         await d.press("ctrl+u", "E")
         assert d.log()[-2:] == ["undo", "undo"]
     REMAPPED.clear()
+
+
+def test_a_letter_means_the_same_on_every_screen() -> None:
+    """But for b, with which presenter remotes blank the screen."""
+    alike = {"picture": "maximise", "told": "maximise", "auto": "run", "back": "undo"}
+    alike["leave"] = "lecture"
+    meanings: dict[str, set[str]] = {}
+    for action in (*PLAY, *LECTURE, *COMPARE, *COURSE):
+        for key in action.keys.split(","):
+            if len(key) == 1 and key.isalpha():
+                name = action.id.removeprefix("app.")
+                meanings.setdefault(key, set()).add(alike.get(name, name))
+    assert [key for key, meant in meanings.items() if len(meant) > 1] == ["b"]
+
+
+def test_an_action_keeps_its_earlier_key_where_a_config_has_taken_the_present_one() -> None:
+    assert keymap(wish('[keys]\n"view.blank" = "H"\n')) == {"view.blank": "H", "view.notes": "n"}
+    with pytest.raises(BadInput, match=r"n is the key of view\.notes"):
+        keymap(wish('[keys]\n"view.blank" = "n,H"\n'))

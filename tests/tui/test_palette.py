@@ -30,6 +30,6 @@ async def test_the_palette_offers_what_a_presenter_can_do() -> None:
     async with playing() as d:
         await d.press("L", "ctrl+p")
         await d.type("blank")
-        await d.until(lambda: "blank (b)" in d.text())
+        await d.until(lambda: "blank (.)" in d.text())
         await d.press("down", "enter")
         await d.until(lambda: d.where == "Lecture" and not d.text().strip())

@@ -13,8 +13,15 @@ from playground.tui.keys.keynames import CHARACTERS, NAMES, named, printed
 MOVING = frozenset({"up", "down", "k", "j", "pageup", "pagedown", "home", "end"})
 """What moves through the pane that has the keys, which hears them before the screen does."""
 
-LATER = frozenset({"script.next_one", "view.picture"})
-"""Actions that are younger than some config files: they leave a key to whoever has chosen it."""
+FALLBACKS = {
+    "script.next_one": "",
+    "view.picture": "",
+    "view.letters": "t",
+    "view.notes": "n",
+    "script.votes": "v",
+}
+"""Actions whose keys are younger than some config files.  Where such a file has given their key to
+another action, they get this one, or none."""
 
 
 def keymap(config: Config) -> dict[str, str]:
@@ -35,8 +42,10 @@ def keymap(config: Config) -> dict[str, str]:
     for name, keys in [*found.items()]:
         for key in keys.split(","):
             others = _owners(screens, found, name, key)
-            found |= dict.fromkeys(LATER.intersection(others) - found.keys(), "")
-            if others := [other for other in others if found.get(other) != ""]:
+            found |= {o: FALLBACKS[o] for o in others if o in FALLBACKS and o not in found}
+    for name in config.wishes:
+        for key in found[name].split(","):
+            if others := _owners(screens, found, name, key):
                 them = "it" if len(others) == 1 else "them"
                 why = f"{printed(key)} is the key of {' and '.join(others)} already"
                 raise wrong(f"{why}; give {them} another one, too", *config.place_of(name))
