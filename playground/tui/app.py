@@ -226,6 +226,12 @@ class Playground(TypedAhead):
         else:
             self._visit(following)
 
+    def action_previous(self) -> None:
+        """To the part of the course before this one."""
+        shown = self._shown
+        if shown is not None and shown.place is not None and shown.place.before is not None:
+            self._visit(shown.place.before)
+
     def _visit(self, place: CoursePlace) -> None:
         """This part of a course takes the place of all that is on the screen."""
         opened: OpenSession | None = None

@@ -28,7 +28,7 @@ async def test_verdicts_fill_the_screen_and_the_audience_votes(
             await d.press("space")
             await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
-        assert "? A client on each side writes now." in d.text() and "▇▇ 2" in d.text()
+        assert "A client on each side writes now." in d.text() and "▇▇ 2" in d.text()
         assert "side 1" not in d.text()  # nobody has asked anything since the cut
         await d.press("space")
         assert "✓  two" in d.text() and "2 of 8" in d.text()

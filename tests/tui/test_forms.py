@@ -65,7 +65,7 @@ async def test_on_any_screen_the_command_and_the_keys_of_a_form_are_in_sight() -
         for size in [(60, 16), (80, 24), (200, 60)]:
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
-            assert ":forge Accept p1>a1" in d.text() and "enter do it" in d.text(), size
+            assert ":forge Accept p1>a1" in d.text() and "enter apply" in d.text(), size
             assert "a1 would" in d.text(), size
 
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from string import ascii_letters, digits, printable
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.text.styled_text import length, line, plain
-from playground.tui.widgets.large import BLANK, HEIGHT, QUARTERS, large, picture, pictures
+from playground.tui.widgets.large import FONTS, LARGE, QUARTERS, Font, large, picture, pictures
 
 WORDS = st.lists(st.text(ascii_letters + digits + ".,'()", min_size=1, max_size=12), min_size=1)
 
@@ -25,13 +26,14 @@ def dots(rows: list[str]) -> list[str]:
     return told
 
 
-def test_everything_on_a_keyboard_has_a_picture_of_its_own() -> None:
-    found = pictures()
+@pytest.mark.parametrize("font", FONTS)
+def test_everything_on_a_keyboard_has_a_picture_of_its_own(font: Font) -> None:
+    found = pictures(font)
     assert {char for char in printable if char.isprintable() and char != " "} <= set(found)
     drawn = [found[char] for char in ascii_letters + digits]
     assert len(set(drawn)) == len(drawn)
     for char, rows in found.items():
-        assert len(rows) == HEIGHT and len({len(row) for row in rows}) == 1, char
+        assert len(rows) == font.height and len({len(row) for row in rows}) == 1, char
         assert {dot for row in rows for dot in row} <= {".", "#"}, char
 
 
@@ -55,10 +57,10 @@ def test_no_line_is_wider_than_it_may_be(words: list[str], columns: int) -> None
 @given(WORDS)
 def test_words_that_fit_stand_on_one_line_with_their_tags(words: list[str]) -> None:
     rows = large(line((" ".join(words), "now")), 10_000)
-    assert rows is not None and len(rows) == HEIGHT // 2
+    assert rows is not None and len(rows) == LARGE.height // 2
     assert {tag for row in rows for text, tag in row if text.strip()} <= {"now"}
     width = sum(len(pictures()[c][0]) + 1 for word in words for c in word)
-    width += BLANK * (len(words) - 1)
+    width += LARGE.blank * (len(words) - 1)
     assert max(map(length, rows)) <= (width + 1) // 2
 
 
@@ -69,7 +71,7 @@ def test_what_has_no_picture_is_not_drawn_at_all() -> None:
 def test_letters_with_marks_are_made_and_typographic_signs_drawn_as_plain_ones() -> None:
     for char in "äöüÄÖÜßéèêçñåøÉŠž":
         rows = picture(char)
-        assert (len(rows) == HEIGHT and len({*map(len, rows)}) == 1) == (char != "ø"), char
+        assert (len(rows) == LARGE.height and len({*map(len, rows)}) == 1) == (char != "ø"), char
     assert picture("ä")[2:] == picture("a")[2:] and picture("ä") != picture("a")
     assert picture("ï")[2:] == tuple(row.center(6, ".") for row in picture("i")[2:])
     assert picture("\u201e") == picture('"') and picture("\u2019") == picture("'")

@@ -6,15 +6,16 @@ from pathlib import Path
 
 import pytest
 
+from playground.catalog import courses
 from playground.scripts import journal
 from playground.scripts.last_session import folder
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
 from playground.tui.session.pacing import LEAST
-from playground.tui.widgets.large import large
+from playground.tui.widgets.large import LARGE, MEDIUM, Font, large
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.spacetime import SpaceTime
-from tests.tui.driver import Driver, on_screen, playing
+from tests.tui.driver import Driver, contents, on_screen, playing, starting
 
 SMALL = (90, 30)
 """Here all letters are the terminal's own."""
@@ -26,9 +27,9 @@ def lecture(d: Driver) -> Lecture:
     return screen
 
 
-def written_large(d: Driver, text: str) -> bool:
+def written_large(d: Driver, text: str, font: Font = LARGE) -> bool:
     """Are these words to be seen in large letters?"""
-    letters = large(line(text), 999)
+    letters = large(line(text), 999, font)
     assert letters is not None
     return all("".join(t for t, _ in row).rstrip() in d.text() for row in letters)
 
@@ -53,7 +54,7 @@ async def test_the_audience_votes_and_the_answer_comes_with_the_next_key() -> No
         await d.press("L", "space", "space", "space", "1", "3", "3")
         rows = [r.strip() for r in d.text().splitlines()]
         assert "3  either  ▇▇ 2" in rows and "1  A  ▇ 1" in rows
-        await d.press("v")  # as they were counted in a large hall
+        await d.press("number_sign")  # as they were counted in a large hall
         await d.type("30")
         await d.press("enter", "escape", "L")  # and votes stay although the lecture is left
         assert "1  A  ▇▇▇▇▇▇ 30" in d.text()
@@ -70,8 +71,8 @@ async def test_a_question_stays_large_however_many_vote() -> None:
         for number, votes in ((1, 98), (2, 1), (3, 50)):
             lecture(d).story.votes[number] = votes - 1
             await d.press(str(number))
-        assert written_large(d, "? Which value can still be chosen?")
-        await d.press("t")
+        assert written_large(d, "Which value can still be chosen?")
+        await d.press("Z")
         rows = [row.strip() for row in d.text().splitlines()]
         for told in ("1  A  ▇▇▇▇▇▇ 98", "2  B  ▇ 1", "3  either  ▇▇▇ 50"):
             assert told in rows
@@ -83,7 +84,7 @@ async def test_a_question_is_large_also_above_choices_too_long_for_that() -> Non
         await d.press("L")
         while not lecture(d).story.open:
             await d.press("space")
-        assert written_large(d, "? Two of three vote yes. May")
+        assert written_large(d, "Two of three vote yes. May")
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number)] = narration.places()
         assert "yes, a majority is enough" in d.text() and below[0] == rows[-1] + 1
@@ -96,7 +97,7 @@ async def test_notes_are_hidden_until_they_are_asked_for_and_the_screen_can_be_b
     async with playing(size=SMALL) as d:
         await d.press("L", "space")
         assert " notes " not in d.text()
-        await d.press("n")
+        await d.press("H")
         assert " notes " in d.text()
         await d.press("b")
         assert not d.text().strip()
@@ -169,21 +170,36 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
 ) -> None:
     async with playing(size=size) as d:
         await d.press("L", "space", "space", "space")
-        assert written_large(d, "? Which value can still be chosen?")
+        assert written_large(d, "Which value can still be chosen?")
         assert d.text().splitlines()[0].split() == ["Dueling", "leaders", "3", "of", "11"]
         assert "a3 acceptor" in d.text() and "sends m10 m11 m12" in d.text()
-        await d.press("t")
+        await d.press("Z")
         assert not written_large(d, "3 of 11") and "3 of 11" in d.text()
-        assert "? Which value can still be chosen?" in d.text()
+        assert "Which value can still be chosen?" in d.text()
 
 
 @on_screen
-async def test_of_a_narration_too_long_for_large_letters_the_first_sentence_has_them() -> None:
-    async with playing(size=(120, 40)) as d:
+async def test_of_a_narration_too_long_for_large_letters_the_beginning_has_them() -> None:
+    async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
-        told = [r.strip() for r in d.text().splitlines() if "acceptors promise" in r]
-        assert told == ["All three acceptors promise to obey nobody below ballot (1, p1). So"]
-        assert written_large(d, "p1 wants to lead, with the value A.")
+        assert written_large(d, "p1 wants to lead, with the value A.", MEDIUM)
+        assert "All three acceptors promise" in d.text()
+
+
+@on_screen
+async def test_a_script_with_questions_does_not_begin_with_its_lesson() -> None:
+    async with playing(size=SMALL) as d:
+        await d.press("L")
+        assert lecture(d).read == "Dueling leaders"
+
+
+@on_screen
+async def test_in_a_course_back_leads_from_the_first_step_to_the_part_before() -> None:
+    async with starting(contents(courses.find("cap")), SMALL) as d:
+        await d.press("space", "space", "L", "pageup")
+        assert d.where == "Page"
+        await d.press("pagedown")
+        await d.until(lambda: d.where == "Lecture")
 
 
 @on_screen
@@ -395,7 +411,7 @@ async def test_a_question_is_told_without_the_marks_of_markdown() -> None:
     async with playing("available/cs_lost_ring", SMALL) as d:
         await d.press("L", "space", "space", "space")
         told = " ".join(d.text().split())
-        assert "? Now found arrives at p3, and lost does not. What does p3 show?" in told
+        assert "Now found arrives at p3, and lost does not. What does p3 show?" in told
 
 
 @on_screen
@@ -428,7 +444,7 @@ async def test_notes_and_narration_may_be_lists(home: Path) -> None:
         """
     )
     async with playing(str(lesson), SMALL) as d:
-        await d.press("L", "space", "n")
+        await d.press("L", "space", "H")
         rows = [row.strip(" │") for row in d.text().splitlines()]
         for told in ("Either", "· p1 leads", "· p2 does", "1. Ask them.", "2. Wait."):
             assert told in rows

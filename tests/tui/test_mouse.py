@@ -38,7 +38,7 @@ async def test_a_form_is_filled_in_and_done_by_clicks() -> None:
         await d.press("space", "f")
         keys = d.app.screen.query_one(Buttons)
         await click_word(d, "[ ] a2", d.app.screen)
-        await click_word(d, "enter do it", keys)
+        await click_word(d, "enter apply", keys)
         assert d.where == "Play" and d.log()[-1].startswith("forge Accept p1>a1,a2")
 
 

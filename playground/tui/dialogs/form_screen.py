@@ -34,7 +34,7 @@ APART = 8
 """Rows around the form, of its frame and its keys, and between its parts."""
 
 KEYS = (
-    ("enter", "do it", "submit"),
+    ("enter", "apply", "submit"),
     ("esc", "cancel", "dismiss"),
     ("tab", "next field", "app.focus_next"),
 )
@@ -58,7 +58,7 @@ class FormScreen(Over[None]):
 
     CSS_PATH = "form_screen.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("enter", "submit", "do it", show=False, priority=True),
+        Binding("enter", "submit", "apply", show=False, priority=True),
         Binding("escape", "dismiss", "cancel", show=False),
         Binding("up", "app.focus_previous", "field above", show=False),
         Binding("down", "app.focus_next", "field below", show=False),

@@ -7,6 +7,7 @@ from collections import Counter
 from playground.catalog.scenario import Question
 from playground.forms.form import Form, Values, free
 from playground.text.errors import BadInput
+from playground.text.styled_text import plain, prose
 
 
 def form(question: Question, votes: Counter[int]) -> Form:
@@ -15,7 +16,7 @@ def form(question: Question, votes: Counter[int]) -> Form:
         free(str(n), str(n), str(votes[n] or ""), choice, _count)
         for n, choice in enumerate(question.choices, start=1)
     ]
-    return Form("votes", tuple(fields), lambda _: "")
+    return Form(f"votes: {plain(prose(question.question))}", tuple(fields), lambda _: "")
 
 
 def counted(values: Values) -> Counter[int]:

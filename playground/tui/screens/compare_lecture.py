@@ -73,6 +73,9 @@ class CompareLecture(Presenter):
         least = min(LEAST * (len(table.rows) + 1), rest // 2)
         narration = self.query_one(Narration)
         told = self.asking(self.story.told())
+        script = self.side_by_side.comparison
+        if not self.side_by_side.done and any(step.ask for step in script.step):
+            told = self.title_page(script.title)
         needed = narration.tell(told, (columns, rows), rest // 2, self._large)
         said = min(needed, rest - least)
         take(narration, said)
@@ -127,6 +130,8 @@ class CompareLecture(Presenter):
             self.action_blank()
         elif self.side_by_side.back():
             self.say()
+        else:
+            self.go_back()
 
     @property
     def ahead(self) -> bool:

@@ -19,7 +19,8 @@ from playground.tui.lazy import later
 from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
 from playground.tui.widgets.ground import Ground, take
 from playground.tui.widgets.lines import CursorLines, Lines
-from playground.tui.widgets.narration import Narration, NarrationText
+from playground.tui.widgets.narration import Narration
+from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:

@@ -29,7 +29,8 @@ from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.narration import LARGE, Heading, Narration, NarrationText
+from playground.tui.widgets.narration import LARGE, Heading, Narration
+from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.poster import poster
 from playground.tui.widgets.prose import Prose
@@ -145,9 +146,8 @@ class Lecture(Presenter):
         size = columns, rows = self.app.size
         nodes, narration = self.query_one(Nodes), self.query_one(Narration)
         panes = nodes.fit(columns, rows // 6) if nodes.display else 0
-        kept = (
-            0 if self.story.open and self._drawings else DIAGRAM
-        )  # the picture will do for a vote
+        voting = self.story.question is not None and self.story.proof is None
+        kept = 0 if voting and self._drawings else DIAGRAM  # the picture will do for a vote
         said = narration.tell(self.told(), size, rest - kept - panes, self._large)
         if nodes.display:
             kept = DIAGRAM if rest - panes - said >= LEAST_DIAGRAM else 0
@@ -213,6 +213,9 @@ class Lecture(Presenter):
             return NarrationText([each for each in self.story.lines() if each])
         if self.game.playback is None or not self.game.playback.total:
             return NarrationText(self._happened() or self.story.lines())
+        script = self.game.playback.scenario
+        if not self.game.playback.done and any(step.ask for step in script.step):
+            return self.title_page(script.title)
         told = self.story.told()
         return self.asking(told if told or self.story.question else self._happened())
 
@@ -306,6 +309,8 @@ class Lecture(Presenter):
             self._moved()
         elif self.game.back():
             self._moved()
+        else:
+            self.go_back()
 
     def _moved(self) -> None:
         """The session is at another moment: what led there is marked."""

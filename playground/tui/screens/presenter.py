@@ -20,7 +20,8 @@ from playground.tui.session.pacing import Pacing
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.bars import Buttons
 from playground.tui.widgets.ground import take
-from playground.tui.widgets.narration import Heading, Narration, NarrationText, bar
+from playground.tui.widgets.narration import Heading, Narration
+from playground.tui.widgets.narration_layout import NarrationText, bar
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
@@ -84,13 +85,17 @@ class Presenter(Pacing):
         take(pane, taken)
         return rows - 1 - taken
 
+    def title_page(self, title: str) -> NarrationText:
+        """How a script with questions begins, as its lesson would give the answers away."""
+        return NarrationText([line(visible(title))])
+
     def asking(self, told: list[Line]) -> NarrationText:
         """What is told; with it the question of the present step, and the votes so far."""
         question = self.story.question
         if question is None:
             return NarrationText(told)
         words = ((text, tag or "strong") for text, tag in prose(question.question))
-        return NarrationText(told, line(("? ", "now"), *words), self._choices(question.choices))
+        return NarrationText(told, line(*words), self._choices(question.choices))
 
     def _choices(self, choices: list[str]) -> list[Line]:
         lines: list[Line] = []
@@ -115,6 +120,12 @@ class Presenter(Pacing):
             self._stop()
             self.app.call_later(self.app.run_action, "following")
         return self.place is not None
+
+    def go_back(self) -> None:
+        """In a course the beginning of a script leads back to the part before it."""
+        if self.place is not None:
+            self._stop()
+            self.app.call_later(self.app.run_action, "previous")
 
     def action_vote(self, number: int) -> None:
         question = self.story.question

@@ -1,7 +1,7 @@
 """Large letters, drawn by quarter blocks: for whoever sits in the last row.
 
-A terminal has one size of letters.  These take 4 of its lines, and some 3 columns each, so that
-text can be read from afar while diagram and panes keep their room.
+A terminal has one size of letters.  These take 3 or 4 of its lines, and 2 or 3 columns each, so
+that text can be read from afar while diagram and panes keep their room.
 """
 
 from __future__ import annotations
@@ -10,15 +10,30 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import groupby
 from pathlib import Path
+from typing import NamedTuple
 
 from playground.text.styled_text import Line
-from playground.tui.widgets.accents import Picture, made
+from playground.tui.widgets.accents import ALIKE, Picture, made
 
-HEIGHT, PITCH = 8, 9
-"""Dots of a line of letters, and from one line to the next."""
 
-BETWEEN, BLANK = 1, 4
-"""Dots between two letters, and of a blank."""
+class Font(NamedTuple):
+    """The name of its file, and the dots of a letter's height and of a blank's width."""
+
+    name: str
+    height: int
+    blank: int
+
+    @property
+    def rows(self) -> int:
+        """Of the terminal, for a line of letters."""
+        return self.height // 2
+
+
+LARGE, MEDIUM = Font("large", 8, 4), Font("medium", 6, 3)
+FONTS = LARGE, MEDIUM
+
+BETWEEN = 1
+"""Dots between two letters, and between two lines."""
 
 FIXED = "\u00a0"
 """A blank at which no line ends."""
@@ -33,32 +48,34 @@ Letter = tuple[str, str]
 
 
 @cache
-def pictures() -> dict[str, Picture]:
+def pictures(font: Font = LARGE) -> dict[str, Picture]:
     """The rows of dots of each character that has some of its own."""
-    source = Path(__file__).with_suffix(".txt").read_text(encoding="utf-8")
+    source = Path(__file__).with_name(f"{font.name}.txt").read_text(encoding="utf-8")
     found = {}
     for block in source.strip().split("\n\n")[1:]:
         names, *rows = block.splitlines()
         places = [i for i, char in enumerate(names) if char != " "]
-        for start, end in zip(places, [*places[1:], len(names) + HEIGHT], strict=True):
+        for start, end in zip(places, [*places[1:], None], strict=True):
             found[names[start]] = tuple(row[start:end].strip() for row in rows)
-    return found | {FIXED: ("." * (BLANK - BETWEEN),) * HEIGHT}
+    return found | dict.fromkeys((" ", FIXED), ("." * (font.blank - BETWEEN),) * font.height)
 
 
 @cache
-def picture(char: str) -> Picture:
+def picture(char: str, font: Font = LARGE) -> Picture:
     """The rows of dots of a character; () if it can't be drawn large."""
+    if font is MEDIUM:  # it has no room for accents
+        return pictures(font).get(char.translate(ALIKE), ())
     return pictures().get(char) or made(char, pictures())
 
 
-def large(cells: Line, columns: int) -> list[Line] | None:
+def large(cells: Line, columns: int, font: Font = LARGE) -> list[Line] | None:
     """A paragraph in large letters, in lines that take at most so many columns; None if a character
     has no picture, or a word is too long."""
     words = list(_words(cells))
-    if not all(picture(char) for word in words for char, _ in word):
+    if not all(picture(char, font) for word in words for char, _ in word):
         return None
-    broken = _broken(words, 2 * columns)
-    return _drawn(broken) if broken is not None else None
+    broken = _broken(words, 2 * columns, font)
+    return _drawn(broken, font) if broken is not None else None
 
 
 def _words(cells: Line) -> Iterator[list[Letter]]:
@@ -74,43 +91,42 @@ def _words(cells: Line) -> Iterator[list[Letter]]:
         yield word
 
 
-def _breadth(letters: Sequence[Letter]) -> int:
+def _breadth(letters: Sequence[Letter], font: Font) -> int:
     """In dots."""
-    return sum(
-        (len(picture(char)[0]) if char != " " else BLANK - BETWEEN) + BETWEEN for char, _ in letters
-    )
+    return sum(len(picture(char, font)[0]) + BETWEEN for char, _ in letters)
 
 
-def _broken(words: list[list[Letter]], breadth: int) -> list[list[Letter]] | None:
+def _broken(words: list[list[Letter]], breadth: int, font: Font) -> list[list[Letter]] | None:
     """Lines of letters and blanks; None if a word takes more than that."""
     lines: list[list[Letter]] = []
     for word in words:
-        if _breadth(word) > breadth:
+        if _breadth(word, font) > breadth:
             return None
-        if lines and _breadth([*lines[-1], (" ", ""), *word]) <= breadth:
+        if lines and _breadth([*lines[-1], (" ", ""), *word], font) <= breadth:
             lines[-1] += [(" ", ""), *word]
         else:
             lines.append([*word])
     return lines
 
 
-def _drawn(lines: list[list[Letter]]) -> list[Line]:
-    breadth = max((_breadth(letters) for letters in lines), default=0)
-    rows = PITCH * len(lines) - (PITCH - HEIGHT)
+def _drawn(lines: list[list[Letter]], font: Font) -> list[Line]:
+    breadth = max((_breadth(letters, font) for letters in lines), default=0)
+    pitch = font.height + BETWEEN
+    rows = pitch * len(lines) - BETWEEN
     dots: Dots = [[None] * (breadth + breadth % 2) for _ in range(rows + rows % 2)]
     for number, letters in enumerate(lines):
-        _set(dots, PITCH * number, letters)
+        _set(dots, pitch * number, letters, font)
     return [_row(dots[y], dots[y + 1]) for y in range(0, rows, 2)]
 
 
-def _set(dots: Dots, top: int, letters: list[Letter]) -> None:
+def _set(dots: Dots, top: int, letters: list[Letter], font: Font) -> None:
     left = 0
     for char, tag in letters:
-        for y, row in enumerate(picture(char) if char != " " else ()):
+        for y, row in enumerate(picture(char, font)):
             for x, dot in enumerate(row):
                 if dot == "#":
                     dots[top + y][left + x] = tag
-        left += _breadth([(char, tag)])
+        left += _breadth([(char, tag)], font)
 
 
 def _row(upper: list[str | None], lower: list[str | None]) -> Line:

@@ -1,0 +1,149 @@
+"""How a lecture's narration is set: as much of it in large letters as there is room for."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import product
+from typing import NamedTuple
+
+from playground.text.markdown import BULLET
+from playground.text.styled_text import Line, between, length, line, plain, wrap
+from playground.tui.widgets.large import FIXED, FONTS, MEDIUM, Font, large
+
+MEASURE, WIDE_MEASURE = 68, 92
+"""Columns of a line that is good to read, and of one that has to leave rows to large letters."""
+
+HEADLINE = 3
+"""Words that the beginning of a paragraph needs to be worth large letters."""
+
+APART = f"{FIXED * 3} "
+"""Between choices that stand side by side."""
+
+BLOCK, LONGEST = "▇", 6
+"""What a bar is made of, and how much of it one has at most, however many have voted."""
+
+
+def bar(votes: int, most: int) -> str:
+    """A block for each vote, or for several if there are many; `most` is the longest bar's."""
+    return BLOCK * (votes if most <= LONGEST else max(round(votes * LONGEST / most), 1))
+
+
+class NarrationText(NamedTuple):
+    """`asked` is the question; its choices are on lines of their own."""
+
+    paragraphs: Sequence[Line]
+    asked: Line = ()
+    choices: Sequence[Line] = ()
+
+
+class Block(NamedTuple):
+    """Lines, and the rows and columns of each choice among them."""
+
+    lines: list[Line]
+    choices: Sequence[tuple[range, range]] = ()
+
+
+BLANK = Block([()])
+
+
+def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
+    """The largest setting that takes at most so many rows, or else the terminal's own letters."""
+    setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
+    settings = setter.questions(told) if told.asked else setter.statements(told.paragraphs)
+    for blocks in settings if enlarge else ():
+        drawn = [block for block in blocks if block is not None]
+        if len(drawn) == len(blocks) and len((whole := _spaced(drawn)).lines) <= most:
+            return whole
+    setter = _Setter(columns, max((columns - MEASURE) // 2, 2), MEASURE)
+    asked = [_stacked([setter.small(told.asked), setter.listed(told.choices)])]
+    return _spaced([*map(setter.small, told.paragraphs), *(asked if told.asked else ())])
+
+
+class _Setter(NamedTuple):
+    """Sets text between two margins.  A block is None if its font can't draw it."""
+
+    columns: int
+    margin: int
+    measure: int
+
+    def statements(self, said: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
+        """All of it large, the first paragraph, or as many of its sentences as fit."""
+        for font in FONTS:
+            yield [self.large(each, font) for each in said]
+        others = [*map(self.small, said[1:])]
+        for font in FONTS if others else ():
+            yield [self.large(said[0], font), *others]
+        for head, tail in _headlines(said[0] if said else ()):
+            yield [self.large(head, MEDIUM), self.small(tail), *others]
+
+    def questions(self, told: NarrationText) -> Iterator[Sequence[Block | None]]:
+        """The question and its choices come first, as the audience has to vote on them."""
+        said = [*map(self.small, told.paragraphs)]
+        for font in FONTS:
+            asked = [self.large(told.asked, font), self.choices(told.choices, font)]
+            yield [*(self.large(each, font) for each in told.paragraphs), *asked]
+            yield [*said, *asked]
+        for font in FONTS:
+            yield [*said, self.large(told.asked, font), self.listed(told.choices)]
+
+    def choices(self, choices: Sequence[Line], font: Font) -> Block | None:
+        """Side by side, if need be without the bars of their votes; else one above the other."""
+        bare = [tuple(cell for cell in each if BLOCK not in cell[0]) for each in choices]
+        for row, letters in product((choices, bare), (font, MEDIUM)):
+            begun = [self.large(_beside(row[: n + 1]), letters) for n in range(len(row))]
+            if begun and (whole := begun[-1]) and len(whole.lines) <= letters.rows:
+                ends = [max(map(length, each.lines)) for each in begun if each]
+                spans = map(range, [0, *ends], ends)
+                return Block(whole.lines, [(range(letters.rows), span) for span in spans])
+        blocks = [self._choice(block) for each in choices if (block := self.large(each, font))]
+        return _stacked(blocks) if len(blocks) == len(choices) else None
+
+    def listed(self, choices: Sequence[Line]) -> Block:
+        return _stacked([self._choice(self.small(each, indent=5)) for each in choices])
+
+    def _choice(self, block: Block) -> Block:
+        return Block(block.lines, [(range(len(block.lines)), range(self.columns))])
+
+    def large(self, paragraph: Line, font: Font) -> Block | None:
+        emphatic = tuple((text, "now" if tag == "strong" else tag) for text, tag in paragraph)
+        lines = large(emphatic, self.columns - 2 * self.margin, font)
+        return None if lines is None else self._indented(lines)
+
+    def small(self, paragraph: Line, indent: int = 0) -> Block:
+        """In the terminal's own letters, but bold."""
+        brighter = {"": "strong", "strong": "now", "code": "kind"}
+        bold = tuple((text, brighter.get(tag, tag)) for text, tag in paragraph)
+        indent = indent or 2 * plain(paragraph).startswith(BULLET)
+        return self._indented(wrap(bold, min(self.measure, self.columns - 2 * self.margin), indent))
+
+    def _indented(self, lines: Sequence[Line]) -> Block:
+        return Block([line(" " * self.margin, *each) for each in lines])
+
+
+def _headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
+    """The paragraph cut in two after a sentence, or else a colon; the longest beginning first."""
+    text = plain(paragraph)
+    for mark in (r'[.!?]"?(?=\s)', r"[:;](?=\s)"):
+        for end in reversed([found.end() for found in re.finditer(mark, text)]):
+            if len(text[:end].split()) >= HEADLINE:
+                yield between(paragraph, 0, end), between(paragraph, end + 1, len(text))
+
+
+def _beside(choices: Sequence[Line]) -> Line:
+    return line(*(cell for each in choices for cell in (*each, (APART, ""))))
+
+
+def _spaced(blocks: Sequence[Block]) -> Block:
+    """With a blank line around them and between."""
+    return _stacked([BLANK, *(each for block in blocks for each in (block, BLANK))])
+
+
+def _stacked(blocks: Sequence[Block]) -> Block:
+    lines: list[Line] = []
+    choices: list[tuple[range, range]] = []
+    for block in blocks:
+        top = len(lines)
+        choices += [(range(top + ys.start, top + ys.stop), xs) for ys, xs in block.choices]
+        lines += block.lines
+    return Block(lines, choices)
