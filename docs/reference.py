@@ -17,6 +17,7 @@ from playground.cli.app import app
 from playground.cli.table import COMMANDS
 from playground.session_search.search_request import BOUNDS
 from playground.text.grammar import WORDS
+from playground.text.terms import TERMS
 from playground.tui.dialogs.pages import SIGNS
 from playground.tui.keys.actions import COMPARE, COURSE, GROUPS, LECTURE, MENU, PLAY, UserAction
 from playground.tui.keys.keynames import printed
@@ -160,6 +161,7 @@ def catalog() -> str:
 
 def reference() -> str:
     """The page of what there is to type and to press."""
+    terms = [(word, term.meaning, f"`{term.scenario}`") for word, term in sorted(TERMS.items())]
     parts = [
         REFERENCE,
         "## Commands\n",
@@ -184,6 +186,8 @@ def reference() -> str:
         _rows(COURSE),
         "## Signs on the screen\n",
         _table(("Sign", "Meaning"), SIGNS),
+        "## Terms\n",
+        _table(("Term", "Meaning", "Example"), terms),
         "## The config file\n",
         CONFIG,
     ]

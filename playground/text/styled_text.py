@@ -41,6 +41,9 @@ TAGS: tuple[str, ...] = (
     "code",
 )
 
+LINK = "link "
+"""Before a tag: the text can be clicked."""
+
 
 def line(*cells: str | Cell) -> Line:
     """`line("a ", ("b", "now"))`: cells without a tag may be plain texts."""
@@ -212,6 +215,13 @@ def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
         used += width(word)
     if used:
         yield start, end
+
+
+def word_at(cells: Line, column: int) -> str:
+    """The word that takes this column; "" if there is none."""
+    whole = plain(cells)
+    at = len(_head(whole, column)) if column >= 0 else -1
+    return next((m[0] for m in re.finditer(r"\w+", whole) if m.start() <= at < m.end()), "")
 
 
 def between(cells: Line, start: int, end: int) -> Line:

@@ -52,7 +52,7 @@ if TYPE_CHECKING:
     from playground.session.long_run import LongTask
     from playground.side_by_side import compare as lanes
     from playground.side_by_side.compare import SideBySide
-    from playground.tui.dialogs import long_run_screen
+    from playground.tui.dialogs import long_run_screen, pages, pick_screen
     from playground.tui.gestures import palette
     from playground.tui.screens import (
         audience,
@@ -78,6 +78,8 @@ else:
     presenter = later("playground.tui.screens.presenter")
     game = later("playground.tui.session.open_session")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
+    pages = later("playground.tui.dialogs.pages")
+    pick_screen = later("playground.tui.dialogs.pick_screen")
     menu = later("playground.tui.screens.menu")
     palette = later("playground.tui.gestures.palette")
     play = later("playground.tui.screens.play")
@@ -119,6 +121,7 @@ class Playground(TypedAhead):
         REMAPPED.update(keymap(self.config))
         self.set_keymap(REMAPPED)
         self.game = game
+        self._covered: list[OpenSession | None] = []  # by a lane or an example, each in turn
         self._lanes = lanes
         self._makes_first = first
         self._lecturing = False  # in the last part of a course that was played
@@ -159,6 +162,7 @@ class Playground(TypedAhead):
 
     def on_unmount(self) -> None:
         warnings.showwarning = self._print_warning
+        self._close_covered()
 
     def _show_warning(
         self, message: Warning | str, category: type[Warning], *_: Any, **__: Any
@@ -258,6 +262,7 @@ class Playground(TypedAhead):
 
     def _put(self, screen: Screen[None]) -> None:
         """In the place of all that is on the screen."""
+        self._close_covered()
         while len(self.screen_stack) > 1:
             self.pop_screen()
         self.switch_screen(screen)
@@ -294,9 +299,31 @@ class Playground(TypedAhead):
 
     def on_compare_opened(self, event: compare.Compare.Opened) -> None:
         """A lane gets the screen for itself; `menu` leads back to the others."""
-        self.game = game.OpenSession.of_lane(event.title, event.session, event.past)
-        self.push_screen(play.Play(self.game))
-        self.notify(f"{key_of('menu')} leads back to the other lanes", markup=False)
+        lane = game.OpenSession.of_lane(event.title, event.session, event.past)
+        self._cover_with(lane, "the other lanes")
+
+    def action_explain(self, term: str) -> None:
+        def chosen(action: str | None) -> None:
+            if action:
+                self.call_later(self.run_action, action)
+
+        if not self.screen.is_modal and self.screen.check_action("explain", ()):
+            self.push_screen(pick_screen.PickScreen(term, pages.term_page(term), 64), chosen)
+
+    def action_example(self, name: str) -> None:
+        """The scenario that shows what a term means."""
+        self._cover_with(game.OpenSession.open(name), "where you were")
+
+    def _cover_with(self, opened: OpenSession, below: str) -> None:
+        self._covered.append(self.game)
+        self.game = opened
+        self.push_screen(play.Play(opened))
+        self.notify(f"{key_of('menu')} leads back to {below}", markup=False)
+
+    def _close_covered(self) -> None:
+        while self._covered:
+            if (covered := self._covered.pop()) is not None:
+                covered.close()
 
     def action_command_palette(self) -> None:
         """Not over a form or a page: what it offers is done to the screen below.  Nor where there
@@ -305,11 +332,11 @@ class Playground(TypedAhead):
             super().action_command_palette()
 
     def action_menu(self) -> None:
-        """From a session to the menu, or to the lanes or the course that it came from; what is left
-        of it can be continued."""
-        below = self.screen_stack[-2] if len(self.screen_stack) > 1 else None
-        if isinstance(below, compare.Compare) and self.game is not None:
+        """From a session to the menu, or to whatever else it was opened from; what is left of it
+        can be continued."""
+        if self._covered:
             self._close_game()
+            self.game = self._covered.pop()
             self.pop_screen()
             return
         shown = self._shown

@@ -80,7 +80,7 @@ async def test_a_question_stays_large_however_many_vote() -> None:
 
 @on_screen
 async def test_a_question_is_large_also_above_choices_too_long_for_that() -> None:
-    async with playing("commit/tpc_veto", (120, 36)) as d:
+    async with playing("commit/tpc_veto", (120, 30)) as d:
         await d.press("L")
         while not lecture(d).story.open:
             await d.press("space")

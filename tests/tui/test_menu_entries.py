@@ -9,7 +9,7 @@ import pytest
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.text.styled_text import plain
-from playground.tui.dialogs.terms import TERMS
+from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START, MenuEntry, books, preview
 from playground.tui.screens.menu_preview import MESSAGES, NODES, glimpse
 

@@ -7,9 +7,9 @@ import pytest
 from playground.catalog import course, courses, scenarios
 from playground.protocol.pictures import Table
 from playground.text.styled_text import length, plain
+from playground.text.terms import TERMS
 from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
-from playground.tui.dialogs.terms import TERMS
 from playground.tui.gestures import step_show
 from playground.tui.session.story import sources
 from playground.tui.widgets.nodes import Nodes
@@ -123,7 +123,7 @@ async def test_the_menu_explains_a_term_and_offers_its_scenario_first() -> None:
     async with starting(Playground()) as d:
         await d.type("bivalent")
         await d.until(lambda: "bivalent: Two different" in d.text())
-        assert "▸   " in d.text() and d.text().count("flp_adversary") == 2
+        assert "▸   " in d.text() and "impossibility/flp_adversary" in d.text()
     assert all(scenarios.exists(term.scenario) for term in TERMS.values())
 
 

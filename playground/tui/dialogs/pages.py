@@ -2,24 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
 from textual.binding import Binding
 from textual.widget import Widget
 
+from playground.catalog import scenarios
 from playground.protocol import Pid
 from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import Word
-from playground.text.styled_text import Line, line, prose, visible, width
+from playground.text.styled_text import line, prose, visible, width
+from playground.text.terms import TERMS, explained
 from playground.tui.dialogs.pick_screen import Item
-from playground.tui.dialogs.terms import TERMS, explained
 from playground.tui.keys.actions import GROUPS, Group, UserAction
 from playground.tui.keys.keynames import printed
 from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.prose import StoryPane
 from playground.values import replace
 from playground.views.moments import branches, changed
 from playground.views.tree import branches_of, summary
@@ -74,7 +76,8 @@ PANES = {
     "delivers, ctrl and a click marks, the right button offers the rest.",
     "effect": "What the highlighted message would do: what changes, and the code that says why. ▸ "
     "are the lines that would run.",
-    "story": "The script: what is told, what is asked, and what was done. A double click goes on.",
+    "story": "The script: what is told, what is asked, and what was done. A click on an underlined "
+    "term explains it, and a double click elsewhere goes on.",
     "diagram": "The steps of this line, also those that were undone. The chosen one is marked with "
     "its causes and what it caused. A double click travels to a step; the lower edge is a slider "
     "of the whole run; ctrl and the wheel zoom. What is forged or replayed is the message of the "
@@ -94,7 +97,7 @@ def pane_help(pane: Widget | None) -> list[Item]:
     keys = {" ".join(map(printed, b.key.split(","))): b.description for b in own}
     longest = max(map(len, keys), default=0) + 2
     items += [Item(line((f"  {k:<{longest}}", "key"), told), "", 16) for k, told in keys.items()]
-    return items
+    return [*items, *map(_term, pane.terms if isinstance(pane, StoryPane) else ())]
 
 
 class _Row(NamedTuple):
@@ -138,7 +141,7 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
     items.append(Item(line(("Signs", "strong"))))
     for sign, meaning in SIGNS:
         items.append(Item(line((f"  {sign:<{keys}} ", "now"), meaning), "", keys + 3))
-    return [*items, *_terms(explained(TERMS))]
+    return [*items, *_terms(sorted(TERMS))]
 
 
 def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
@@ -167,12 +170,28 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
     items.append(Item(line(("Cost ", "strong"), delays)))
     said = {*words.values(), *(["outside"] if outside else [])}
     said |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
-    return [*items, *_terms(explained(said))]
+    return [*items, *_terms([term for term in TERMS if term in said])]
 
 
-def _terms(told: list[Line]) -> list[Item]:
-    head = [Item(()), Item(line(("What the words mean", "strong")))] if told else []
-    return [*head, *(Item(line("  ", *each), "", 4) for each in told)]
+def _terms(terms: Sequence[str]) -> list[Item]:
+    title = line(("What the words mean", "strong"), ("; enter plays an example", "dim"))
+    told = [_term(term) for term in terms]
+    return [Item(()), Item(title), *told] if told else []
+
+
+def _term(term: str) -> Item:
+    return Item(line("  ", *explained(term)), _example(term))
+
+
+def _example(term: str) -> str:
+    return f"app.example({TERMS[term].scenario!r})"
+
+
+def term_page(term: str) -> list[Item]:
+    """What it means, and the way to a scenario that shows it."""
+    title = scenarios.title(scenarios.find(TERMS[term].scenario))
+    example = line(("Example: ", "dim"), (title, "key"))
+    return [Item(each, _example(term), 0) for each in (line(TERMS[term].meaning), (), example)]
 
 
 def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
@@ -195,7 +214,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
         items.append(Item(line((view.outcome, "good"))))
     told = session.state.told.get(pid)
     if told is not None:
-        items.append(Item(line(("last told ", "dim"), f"{told.output} at step {told.step}")))
+        items.append(Item(line(("last output ", "dim"), f"{told.output} at step {told.step}")))
     command = f"crash {pid}" if view.up else f"recover {pid}"
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
     return items

@@ -11,8 +11,7 @@ from textual.content import Content
 from textual.fuzzy import Matcher
 
 from playground.text.styled_text import visible
-from playground.tui.dialogs.pick_screen import Item, PickScreen
-from playground.tui.dialogs.terms import TERMS, explained
+from playground.text.terms import TERMS
 from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, PLAY
 from playground.tui.lazy import later
 
@@ -43,9 +42,6 @@ class CommandProvider(Provider):
             for command, about in suggest.possible(screen.game.session):
                 yield visible(command), partial(screen.commands.act, command), visible(about)
 
-    def _explain(self, word: str) -> None:
-        self.app.push_screen(PickScreen(word, [Item(each) for each in explained([word])]))
-
     async def discover(self) -> Hits:
         for name, act, about in self._entries():
             yield DiscoveryHit(Content(name), act, text=name, help=_no_markup(about))
@@ -54,7 +50,7 @@ class CommandProvider(Provider):
         matcher = self.matcher(query)
         for word, term in TERMS.items():
             if word.startswith(query.lower()):
-                explain = partial(self._explain, word)
+                explain = partial(self.app.run_action, f"explain({word!r})")
                 yield Hit(0.9 * matcher.match(word), Content(word), explain, word, term.meaning)
         for name, act, about in self._entries():
             score = max(matcher.match(name), 0.7 * matcher.match(about))

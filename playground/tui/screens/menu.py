@@ -16,7 +16,7 @@ from textual.widgets import Input
 
 from playground.catalog import protocol_index
 from playground.text.styled_text import Line, clip_line, line, pad, visible
-from playground.tui.dialogs.terms import TERMS, explained
+from playground.text.terms import TERMS, explained, term_of
 from playground.tui.keys.actions import MENU, bindings
 from playground.tui.lazy import later
 from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, books, preview
@@ -187,7 +187,7 @@ class Menu(Screen[None]):
         words = self.query_one(Input).value.removeprefix("/")  # it begins a search elsewhere
         family = self.query_one(Families).family
         fitting = [b for b in self._books if b.fits(words) and not (words and b.family == START)]
-        term = TERMS.get(words.strip().lower())
+        term = TERMS.get(term_of(words))
         if not fitting:  # it may still be told of on the page of a protocol
             told = protocol_index.mentioning(words)
             fitting = [b for b in self._books if b.kind == "protocol" and b.name in told]
@@ -222,8 +222,8 @@ class Menu(Screen[None]):
 
     def _about(self, book: MenuEntry) -> tuple[Line, ...]:
         """A term that was typed is explained first."""
-        meant = explained([self.query_one(Input).value.removeprefix("/").strip().lower()])
-        return (*meant, (), *preview(book)) if meant else preview(book)
+        term = term_of(self.query_one(Input).value.removeprefix("/"))
+        return (explained(term), (), *preview(book)) if term else preview(book)
 
     def _glimpse(self, book: MenuEntry) -> None:
         """What its first screen shows, below what is told of it."""

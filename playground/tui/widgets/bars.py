@@ -22,6 +22,7 @@ from playground.text.styled_text import (
     width,
     wrap,
 )
+from playground.text.terms import term_of
 from playground.tui.keys.actions import UserAction
 from playground.tui.lazy import later
 from playground.tui.widgets.ground import take
@@ -80,6 +81,14 @@ class Title(TwoEnds):
 
     def __init__(self) -> None:
         super().__init__(id="title")
+
+    def on_click(self, event: events.Click) -> None:
+        """The model at the right end has terms."""
+        word = self.word_under(event)
+        term = term_of({"async": "asynchronous", "rounds": "synchronous"}.get(word, word))
+        if term and event.x >= self.columns - length(self._ends[1]):
+            event.stop()
+            self.explain(term)
 
 
 class Buttons(Bar):
@@ -271,7 +280,11 @@ class PropertyBar(Bar):
 
     def on_click(self, event: events.Click) -> None:
         event.stop()
-        self.post_message(Buttons.Pressed("properties"))
+        word = self.word_under(event)
+        if word in ("livelock", "blocked", "bivalent") and not self.violated:
+            self.explain(word)
+        else:
+            self.post_message(Buttons.Pressed("properties"))
 
     def _broken(self, columns: int) -> list[Line]:
         first = self.violated[0]

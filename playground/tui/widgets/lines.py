@@ -15,12 +15,24 @@ from typing import ClassVar
 from rich.cells import cell_len
 from rich.segment import Segment
 from rich.style import Style
+from textual import events
 from textual.color import Color
 from textual.geometry import Region, Size
 from textual.strip import Strip
 from textual.widget import Widget
 
-from playground.text.styled_text import TAGS, Cell, Line, clip, line, spread, visible, width
+from playground.text.styled_text import (
+    LINK,
+    TAGS,
+    Cell,
+    Line,
+    clip,
+    line,
+    spread,
+    visible,
+    width,
+    word_at,
+)
 from playground.tui.widgets.scrolling import Scrolling
 from playground.views.hues import Hues
 
@@ -94,6 +106,15 @@ class Lines(Scrolling):
 
     def line(self, index: int) -> Line:
         return self._lines[index]
+
+    def word_under(self, mouse: events.MouseEvent) -> str:
+        """ "" on the frame, and between words."""
+        x, y = mouse.offset - self.corner
+        told = self._line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
+        return word_at(told, x + self.scroll_offset.x)
+
+    def explain(self, term: str) -> None:
+        self.app.call_later(self.app.run_action, f"explain({term!r})")
 
     def head(self) -> Line:
         """A line above the others that does not scroll, if HEADED."""
@@ -328,6 +349,8 @@ class Lines(Scrolling):
 
     def _look(self, tag: str, cursor: bool) -> Style:
         """How a tag looks on this terminal, on the line with the cursor or on another one."""
+        if tag.startswith(LINK):
+            return self._look(tag.removeprefix(LINK), cursor) + Style(underline=True)
         look = self._looks.get((tag, cursor))
         if look is None:
             self._plain = self._plain or (self.rich_style, self.background_colors[1])

@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import ClassVar
 
+from textual import events
+
 from playground.text.styled_text import Line, line, plain, wrap
+from playground.text.terms import linked, links, term_of
 from playground.tui.widgets.lines import Lines
 
 KEPT = 5_000
@@ -63,13 +66,28 @@ def _hanging(paragraph: Line) -> int:
 
 
 class StoryPane(Prose):
-    """The narration, with room around it instead of a frame."""
+    """The narration, with room around it instead of a frame.  A click on a term explains it."""
 
     RULED: ClassVar[bool] = False
     PROSE: ClassVar[bool] = True
 
     def __init__(self, title: str) -> None:
         super().__init__(id="story", title=title)
+        self._unlinked: Sequence[Line] = ()
+
+    def say(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
+        same, self._unlinked = paragraphs == self._unlinked, paragraphs
+        super().say(self._paragraphs if same else linked(paragraphs), top, about)
+
+    @property
+    def terms(self) -> list[str]:
+        return links(self._paragraphs)
+
+    def on_click(self, event: events.Click) -> None:
+        term = term_of(self.word_under(event))
+        if event.chain == 1 and term in self.terms:
+            event.prevent_default()
+            self.explain(term)
 
 
 class Log(Prose):

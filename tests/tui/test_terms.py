@@ -1,0 +1,53 @@
+"""Terms of the theory are explained where they appear."""
+
+from __future__ import annotations
+
+from playground.text.styled_text import line, plain, word_at
+from playground.text.terms import linked, links
+from tests.tui.driver import on_screen, playing
+from tests.tui.test_mouse import click_word
+
+
+def test_a_term_is_underlined_once_and_everyday_words_never() -> None:
+    told = [line("Two Quorums, one quorum, an open ", ("lease", "strong")), line("release leases")]
+    assert links(linked(told)) == ["quorum", "lease"]
+    assert [*map(plain, linked(told))] == [*map(plain, told)]
+
+
+def test_words_are_found_by_their_columns() -> None:
+    told = line("漢字 ", ("lease", "strong"))
+    found = [word_at(told, x) for x in (-1, 3, 4, 5, 9, 10)]
+    assert found == ["", "漢字", "", "lease", "lease", ""]
+
+
+@on_screen
+async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_was() -> None:
+    async with playing(until=1) as d:
+        await d.press("x")
+        game = d.app.game
+        await click_word(d, "ballot", d.play.query_one("#story"))
+        assert "One numbered attempt" in d.text() and "Example: One round is enough" in d.text()
+        await d.press("enter")
+        await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
+        await d.press("space", "m", "x")
+        assert d.app.game is game and d.log()[-2:] == ["drop m7", "drop m8"]
+
+
+@on_screen
+async def test_the_bars_explain_their_terms() -> None:
+    async with playing(until=11) as d:
+        await click_word(d, "outside", d.play.query_one("#title"))
+        assert "Something was done that the model excludes" in d.text()
+        await d.press("escape")
+        await d.until(lambda: "livelock" in d.text())
+        await click_word(d, "livelock", d.play.query_one("#verdicts"))
+        assert "Messages go on for ever" in d.text()
+
+
+@on_screen
+async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
+    async with playing(until=1) as d:
+        await d.press("L", "question_mark", *"fencing", "enter")
+        await d.until(lambda: "The long sleep" in d.text())
+        await d.press("m")
+        assert d.where == "Lecture"
