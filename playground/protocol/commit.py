@@ -37,7 +37,7 @@ class Begin(Input):
 
 
 class PrepareNow(Input):
-    """A deadline has come, or its work is done: it may prepare without being asked (A:353)."""
+    """A deadline has come, or its work is done: it may prepare without being asked."""
 
 
 class Refuse(Input):

@@ -20,8 +20,8 @@ Session  A client tells what it has seen, and a server that knows less does not 
          server serves it, and may show it less than the last one.
 Cost     No message for a booking, or 2 for a client that may move; 2 messages for a meeting,
          however much there is to tell.
-Source   Terry et al., "Managing update conflicts in Bayou" (1995), whose example this is; the
-         lecture A:740-741.
+Source   Terry et al., "Managing update conflicts in Bayou" (1995), whose example this is; Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections.abc import Iterable

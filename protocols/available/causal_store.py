@@ -24,7 +24,7 @@ Cost     n-1 messages and 1 disk write for a write, and no delay for the client;
          2 delays for each operation, and waits for what it has seen elsewhere.
 Source   Ahamad et al., "Causal memory" (1995), for the strict sense; Bouajjani et al., "On
          verifying causal consistency" (2017), for this one, causal convergence; Lamport, "Time,
-         clocks" (1978); the lecture B:445-446.
+         clocks" (1978); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer

@@ -22,8 +22,8 @@ Quorum   With R + W > N any R nodes that are read have one of the W that were wr
          answer none of which has heard of the write.
 Cost     2N messages and 4 delays for a read or a write, and two messages more if the node that is
          asked is none of the N; a write is 1 disk write at each of them, and one at the client.
-Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007); the lecture
-         B:440-444.
+Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007);
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from collections.abc import Iterable

@@ -14,7 +14,8 @@ Roles    p1, p2, .. keep the account over `order`, any log that servers share.  
 Cost     2(n-1) messages to pay in, and no delay for the client; nothing to look at the balance.  To
          pay out costs what the log costs.
 Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent when Necessary"
-         (2012), who call such operations blue and red; the lecture B:447-448.
+         (2012), who call such operations blue and red; "Fault-Tolerant Distributed Services and
+         Paxos" (lecture, INF346, 2015).
 """
 
 from collections import Counter

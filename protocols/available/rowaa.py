@@ -17,7 +17,7 @@ Roles    c1, c2, .. are the clients; S1, S2, .. store, with a version vector: fo
          (RESOLVE), and if both have gone on alone they are marked.  The next write repairs that.
 Quorum   With `quorum`, nothing is done with less than a majority.  Then one of two sides has to
          wait, and so does everybody once a majority is down, even if all links are up: availability
-         is traded for consistency (the lecture A:751-753).  Majorities alone are not enough for
+         is traded for consistency.  Majorities alone are not enough for
          that, for the servers of one may differ, and somebody has to know what is newer.  So writes
          carry timestamps that are ordered, servers ignore what is older than what they store, and a
          read takes the newest of a majority.  A writer guesses a timestamp.  If a majority shows a
@@ -30,7 +30,8 @@ Cost     A write is 2n messages and 2 delays, with n servers, and n more message
          A read is 2 messages and 2 delays.  With `quorum` it is 2 messages for each server of a
          majority, and a write whose timestamp was too low takes 2n messages and 2 delays more.
 Source   Kistler and Satyanarayanan, "Disconnected operation in the Coda file system" (1992), as in
-         the lecture A:747-750.  One register here, where Coda has files.
+         Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).  One
+         register here, where Coda has files.
 """
 
 from typing import Annotated

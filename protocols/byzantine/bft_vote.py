@@ -12,8 +12,9 @@ Bugs     Replicas that run the same program are wrong together: one bug is as ba
          written independently fail together more often than by chance, as an experiment with 27 of
          them showed.
 Cost     2n messages, 2 delays.
-Source   The lecture A:636-639.  Knight and Leveson, "An experimental evaluation of the assumption
-         of independence in multiversion programming" (1986), for the experiment.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).  Knight
+         and Leveson, "An experimental evaluation of the assumption of independence in multiversion
+         programming" (1986), for the experiment.
 """
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role

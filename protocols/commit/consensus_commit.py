@@ -15,7 +15,8 @@ Cost     7(n-1) messages and 7 delays for n sites with Paxos below; with everybo
 Model    That of the consensus below, which is Paxos unless you put another one there.  Nodes crash
          and recover; their disks keep what they hold.
 Source   Guerraoui, "Revisiting the Relationship between Non-Blocking Atomic Commitment and
-         Consensus" (1995); the lecture A:585.
+         Consensus" (1995); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
+         University).
 """
 
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Timer

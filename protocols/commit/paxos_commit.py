@@ -18,7 +18,8 @@ Cost     For N participants, with F+1 acceptors in use: NF+3N+F+1 messages and 5
          colocated=leader 1 message less, and with colocated=full (N-1)(2F+3) and 3 delays.
 Model    Asynchronous; links may lose, duplicate and reorder; all nodes may crash and recover; disks
          keep what they hold.  For progress F acceptors may be down.
-Source   Gray and Lamport, "Consensus on Transaction Commit" (2006); lecture A:301-303, A:580-586.
+Source   Gray and Lamport, "Consensus on Transaction Commit" (2006); Chase, "Distributed Systems,
+         Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections import Counter

@@ -18,7 +18,8 @@ Model    That of the consensus below, which is Paxos unless you put another one 
          waits for the proposal of its leader does not.  Nodes crash and recover; their disks keep
          what they hold.
 Source   Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012); Gray and Lamport,
-         "Consensus on Transaction Commit" (2006); lecture B:151.
+         "Consensus on Transaction Commit" (2006); "Fault-Tolerant Distributed Services and Paxos"
+         (lecture, INF346, 2015).
 """
 
 from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Timer

@@ -21,7 +21,7 @@ Cost     5N messages and 5 delays until all have committed.  A participant hears
          5 disk writes, one after the other, and its own is the sixth.
 Source   Skeen, "Nonblocking Commit Protocols" (1981), and "A Quorum-Based Commit Protocol" (1982);
          Bernstein, Hadzilacos and Goodman (1987), chapter 7; Keidar and Dolev (1995), for numbered
-         attempts; lecture A:299-300, A:355-358.
+         attempts; Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Annotated, Literal

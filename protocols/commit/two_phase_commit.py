@@ -1,6 +1,6 @@
 """Two-phase commit: the sites of a transaction all commit it, or all abort it.
 
-Promise  Atomic commit (2PC) with veto.  "Log locally, commit globally" (A:289).
+Promise  Atomic commit (2PC) with veto.  "Log locally, commit globally".
          AC.S1-S2 agreement: no two sites decide differently, and nobody changes its mind
          AC.S3    one "no" must abort: commit only if every participant has voted "yes"
          AC.S4-S5 in between, a prepared participant keeps its locks, and does not abort on its own
@@ -26,7 +26,8 @@ Model    Asynchronous; links may lose, duplicate and reorder; all nodes may cras
          keep what they hold.
 Source   Gray, "Notes on Data Base Operating Systems", 1978; Mohan, Lindsay and Obermarck, 1986
          (presumptions, read-only votes); Bernstein, Hadzilacos and Goodman, 1987, chapter 7
-         (cooperative termination); Gray and Lamport, 2006 (counts).  The lecture's A:275-358.
+         (cooperative termination); Gray and Lamport, 2006 (counts).  Chase, "Distributed Systems,
+         Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Literal
@@ -217,7 +218,7 @@ class Participant(commit.ResourceManager):
 
     @upon(PrepareNow)
     def prepare_now(self) -> None:
-        """The request to prepare is only a suggestion (A:353)."""
+        """The request to prepare is only a suggestion."""
         if self.may_prepare_unasked():
             self.cast()
 
@@ -292,7 +293,7 @@ class Participant(commit.ResourceManager):
 
     def recover(self) -> None:
         """Prepared, it takes its locks again and asks.  With nothing in its log it has not voted
-        "yes", and now it votes to abort (A:340)."""
+        "yes", and now it votes to abort."""
         if "COMMITTED" in self.log:
             self.finish("commit")
         elif "ABORTED" in self.log:

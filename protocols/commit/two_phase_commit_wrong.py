@@ -163,7 +163,7 @@ class CollectsUnlogged(Coordinator):
 
 @breaks("AC.S1", search="--set participants=2 --timers 0")
 class TwoFaced(Coordinator):
-    """A liar (A:632): it tells the first participant to commit, and the others to abort.  All of it
+    """A liar: it tells the first participant to commit, and the others to abort.  All of it
     is said in its own name, so no signature gives it away."""
 
     def announce(self, outcome: Outcome) -> None:

@@ -10,7 +10,7 @@ Leader   Everything hangs on it.  If it crashes as it tells its decision, some k
          a majority what it has accepted.
 Model    That of the election below: a ring without crashes, unless you put another one there.
 Cost     That of the election, and up to 2(n-1) messages and 2 delays.
-Source   The lecture A:404-411.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from playground.protocol import Ask, Layers, Message, Model, Nodes, Pid, Role, System, Verdict

@@ -17,7 +17,7 @@ Model    Asynchronous; any number of processes crash, for good: it takes no majo
          `memory=registers/abd_regular` the registers are simulated by messages, and the majority is
          back.  Regular registers are enough.
 Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alpha of indulgent
-         consensus" (2007); the lecture, B:269.
+         consensus" (2007); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from typing import Annotated, Literal

@@ -18,8 +18,8 @@ Roles    p1.. pn, each a stack: this loop, over `omega` and `ofcons`.  `omega` i
          elects a leader: detectors/scripted (you say who leads) or detectors/omega (heartbeats).
 Cost     Like Synod, (n-1)(n+5) messages, 4 delays until the leader knows and one more until all do,
          and what Omega costs.  One more disk write for each value that is proposed.
-Source   The lecture's loop, B:202-262; Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector
-         for Solving Consensus" (1996).
+Source   The loop in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015);
+         Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996).
 """
 
 from playground.protocol import Ask, Clash, Instant, Layers, Message, Model, Nodes, Pid, Role
@@ -64,7 +64,7 @@ class Process(Role):
 
     @upon(Retry)
     def look(self) -> None:
-        """Once round the loop (B:250-252): call ofcons if we lead and have something to say."""
+        """Once round the loop: call ofcons if we lead and have something to say."""
         over = self.calling or self.decided is not None
         if over or self.leader != self.pid or self.mine is None:
             return
@@ -108,12 +108,12 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """B:167-172, and who crashed may come back.  What its layers assume comes on top."""
+    """The lecture's model, but crashed nodes may recover.  What its layers assume comes on top."""
     return Model(links=("duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Everybody proposes (B:247), and if Omega has to be told whom to elect, it is p1."""
+    """Everybody proposes, and if Omega has to be told whom to elect, it is p1."""
     proposals: list[Ask] = [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
     told = [node.pid for node in nodes if any(Appoint in p.handlers for _, p in stack(node))]
     return proposals + [(pid, Appoint("p1")) for pid in told]

@@ -18,7 +18,8 @@ Cost     (n-1)(n+5) messages; 4 delays until the proposer knows, one more until 
          skip_first_read (n-1)(n+3) messages, and 2 delays.
 Model    Asynchronous.  For C3 a majority must stay up, and links must lose nothing: a call that
          waits for a lost message does not return.  Safety needs neither.
-Source   The lecture's pseudo-code, B:209-365.  Its phases are those of Lamport's Paxos (1998).
+Source   The pseudo-code in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
+         Its phases are those of Lamport's Paxos (1998).
 """
 
 from collections import Counter
@@ -167,7 +168,7 @@ class Process(Role):
     search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0 --duplicates any",
 )
 class Literal(Process):
-    """The lecture's code, B:276-345.  A ballot has no phase, so answers count whenever they come:
+    """The lecture's code.  A ballot has no phase, so answers count whenever they come:
     a GATHER that comes twice makes it impose twice.  Nothing is on disk.  (Only DECIDE is as in
     the hardened form: to the letter it would be relayed for ever.)"""
 
@@ -179,14 +180,14 @@ class Literal(Process):
 
     @upon(Abort)
     def abort(self, src: Pid, ballot: Ballot, seen: Ballot | None) -> None:
-        """B:310: `return abort`, also when the ballot is over."""
+        """`return abort`, also when the ballot is over."""
         if ballot == self.ballot:
             self.phase = "idle"
             self.output(Aborted(ballot))
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, est_ballot: Ballot, est: Value | None) -> None:
-        """B:319: impose as often as a majority of answers has come together."""
+        """Impose as often as a majority of answers has come together."""
         if ballot == self.ballot:
             self.states |= {src: (est, est_ballot)}
             if len(self.states) >= majority(self.all):
@@ -194,7 +195,7 @@ class Literal(Process):
 
     @upon(Ack)
     def ack(self, src: Pid, ballot: Ballot) -> None:
-        """B:337: nobody asks which of the values that were imposed is acknowledged."""
+        """Nobody asks which of the values that were imposed is acknowledged."""
         if ballot == self.ballot and self.proposal is not None:
             self.acks |= {src}
             if len(self.acks) == majority(self.all):
@@ -209,7 +210,7 @@ def setup(
     jump: bool = False,
 ) -> Nodes:
     """Processes p1 to pn, by the hardened or the literal code.  With skip_first_read p1 begins
-    with IMPOSE in ballot 1 (B:364).  With idempotent_read a READ that comes twice is answered
+    with IMPOSE in ballot 1.  With idempotent_read a READ that comes twice is answered
     twice, instead of aborting its own ballot; with jump ABORT tells the highest ballot seen, so
     that the next propose goes beyond it: these two are not in the lecture."""
     if n < 1:
@@ -223,7 +224,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """B:17-18 for the lecture's form; the other one takes what a real network does to it."""
+    """The lecture's form needs reliable links; the other one tolerates a real network."""
     crashes = (len(nodes) - 1) // 2
     if any(isinstance(node, Literal) for node in nodes):
         return Model(links=(), crashes=crashes, recovery=False)
@@ -328,7 +329,7 @@ def split_votes(system: System) -> Verdict:
 
 @eventually(sees=[accepted])
 def chosen(system: System) -> Verdict:
-    """The point of no return: a majority has accepted the value of one ballot (B:351)."""
+    """The point of no return: a majority has accepted the value of one ballot."""
     return bool(_chosen(system))
 
 

@@ -10,7 +10,7 @@ __all__ = ["DecideOnAccept", "ForgottenBallot", "IdsFromZero", "Literal", "SkipA
 
 @breaks("OF.S2", "OF.S5", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
 class SkipAll(Process):
-    """Everybody skips READ in its first ballot, but only ballot 1 has nothing before it (B:364)."""
+    """Everybody skips READ in its first ballot, but only ballot 1 has nothing before it."""
 
     def may_skip(self) -> bool:
         return self.ballot == self.i

@@ -11,7 +11,8 @@ Once     A leader is elected for good.  If it crashes, nobody leads; to elect an
          to be sure that it does not come back, which takes a term for each leader, as in Raft.
 Model    That of the consensus below, which is Paxos unless you put another one there.
 Cost     That of the consensus.
-Source   The lecture A:404-411; Lamport, "The Part-Time Parliament" (1998).
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Lamport,
+         "The Part-Time Parliament" (1998).
 """
 
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, election, layer, upon

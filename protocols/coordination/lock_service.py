@@ -19,7 +19,8 @@ Roles    p1, p2, .. are servers over `order`, any replicated log; c1, c2, .. wan
 Cost     2 messages and 2 delays more than the log, for each KEEPALIVE.  Chubby's leader answers
          them without the log, and needs a lease of its own for that.
 Source   Burrows, "The Chubby Lock Service for Loosely-Coupled Distributed Systems" (2006); Gray and
-         Cheriton, "Leases" (1989); the lecture A:428-434.
+         Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
+         Duke University).
 """
 
 from fractions import Fraction

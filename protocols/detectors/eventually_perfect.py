@@ -15,7 +15,9 @@ Roles    p1.. pn, all alike.  `Beat` is when to send the next heartbeat, `Check`
          it starts with the first timeout again.
 Cost     n(n-1) messages for each period.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996),
-         for the class, and the algorithm for partial synchrony; the lecture A:252-257, B:189-192.
+         for the class, and the algorithm for partial synchrony; Chase, "Distributed Systems,
+         Failures, and Consensus" (lecture, Duke University); "Fault-Tolerant Distributed Services
+         and Paxos" (lecture, INF346, 2015).
 """
 
 from playground.protocol import Ask, Clash, Instant, Map, Message, Model, Nodes, Pid, System, Timer

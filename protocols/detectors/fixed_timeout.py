@@ -14,7 +14,8 @@ Roles    p1.. pn, all alike.  `Check` is when a beat counts as missed; after `re
          between beats plus four times their deviation, but at least `grain`, as TCP tunes its
          timer.
 Cost     n(n-1) messages for each period.
-Source   The lecture A:255-261; Jacobson, "Congestion Avoidance and Control" (1988), for the tuning.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Jacobson,
+         "Congestion Avoidance and Control" (1988), for the tuning.
 """
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Moment, Nodes, Pid, Timer

@@ -15,7 +15,7 @@ Roles    p1.. pn, all alike.  `Beat` is when to send the next heartbeat, `Check`
          one, late or copied, is no sign of life.
 Cost     n(n-1) messages for each period.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996);
-         the lecture A:238-261.
+         Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from fractions import Fraction

@@ -15,7 +15,8 @@ Roles    p1.. pn, all alike.  With mode "all" everybody sends heartbeats; with "
 Cost     n(n-1) messages for each period; with mode "beacon" n-1, as soon as there is one leader.
 Source   Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996);
          Aguilera, Chen and Toueg, "Failure Detection and Consensus in the Crash-Recovery Model"
-         (1998), for restarts; the lecture B:180-198.
+         (1998), for restarts; "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346,
+         2015).
 """
 
 from itertools import permutations

@@ -10,7 +10,8 @@ Why      A ping and its answer take at most 2 * delay.  If the period is longer 
 Roles    p1.. pn, all alike.  `Next` is when to ask next.  An answer names its ping, so that
          an old one is no sign of life.
 Cost     2n(n-1) messages for each period, 2 delays.
-Source   The lecture A:240, A:257, A:261; Chandra and Toueg (1996) for completeness and accuracy.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Chandra
+         and Toueg (1996) for completeness and accuracy.
 """
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer

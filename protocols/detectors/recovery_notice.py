@@ -11,7 +11,8 @@ Why      A higher incarnation proves that there was a crash, and nothing else do
 Roles    p1.. pn, all alike.  Whoever hears the notice first passes it on once, as its sender may
          have crashed before it had told everybody.
 Cost     (n-1)^2 messages for each recovery, 1 delay; nothing as long as nobody crashes.
-Source   The lecture A:241-242, A:252-254; Chandra and Toueg (1996) for completeness and accuracy.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Chandra
+         and Toueg (1996) for completeness and accuracy.
 """
 
 from itertools import permutations

@@ -14,7 +14,8 @@ Roles    p1.. pn each hold their own opinions, which may differ.  `finish` makes
 Cost     No messages.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996);
          Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996),
-         for Omega; the lecture A:245-248, B:180-198.
+         for Omega; Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
+         University); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from playground.protocol import Ask, Model, Nodes, Pid, System, Verdict

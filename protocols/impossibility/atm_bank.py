@@ -13,8 +13,8 @@ Drawer   One moment stays uncertain.  The machine notes that it pays, and opens 
 Model    Asynchronous; links may lose, duplicate and reorder; both may crash and recover; disks keep
          what they hold.
 Cost     3 messages for each withdrawal; cash after 2 delays.
-Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; the lecture
-         A:269-273, A:599.
+Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; Chase, "Distributed
+         Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections import Counter

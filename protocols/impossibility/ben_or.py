@@ -23,7 +23,8 @@ Why      Two values can't both be reported by more than half, so all proposals o
 Cost     2n(n-1) messages and 2 delays per round.  Most runs take two or three rounds; see for
          yourself: `simulate ben_or --runs 1000 --schedule random --histogram rounds`.
 Source   Ben-Or, "Another Advantage of Free Choice" (1983); Fischer, Lynch and Paterson,
-         "Impossibility of Distributed Consensus with One Faulty Process" (1985); lecture A:207-225.
+         "Impossibility of Distributed Consensus with One Faulty Process" (1985); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Annotated, Literal

@@ -14,7 +14,8 @@ FLP      So whoever takes the critical step can take its secret along.  If the j
 Model    Asynchronous; messages are late, but none is lost.  One process may crash, for good.
 Cost     2n messages and 2 delays for n voters.
 Source   Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty
-         Process" (1985), Lemma 3; lecture A:207-225.
+         Process" (1985), Lemma 3; Chase, "Distributed Systems, Failures, and Consensus" (lecture,
+         Duke University).
 """
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict

@@ -20,7 +20,8 @@ Rule     A general attacks iff the highest message that it got is at least its t
 Cost     K messages and K delays, if nothing is lost.
 Model    Two processes that never fail, and links that lose messages.  The deadline comes when you
          fire its timer: a message that arrives later is as good as lost.
-Source   Akkoyunlu, Ekanadham, Huber (SOSP 1975); Gray (1978) gave it the name; lecture A:269-273.
+Source   Akkoyunlu, Ekanadham, Huber (SOSP 1975); Gray (1978) gave it the name; Chase, "Distributed
+         Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Literal

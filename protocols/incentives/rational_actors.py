@@ -28,8 +28,9 @@ Lesson   Without rules it pays to be selfish; and if all are, nobody gets anythi
          unless nobody knows that it is the last, and another one follows with a probability above
          c/b.  With audits it pays if D / every > c.  All that helps against the selfish, who can be
          predicted, and not against those who harm themselves to harm others.
-Source   The lecture A:38-43; Aiyer, Alvisi, Clement, Dahlin, Martin and Porth, "BAR Fault Tolerance
-         for Cooperative Services" (2005).
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Aiyer,
+         Alvisi, Clement, Dahlin, Martin and Porth, "BAR Fault Tolerance for Cooperative Services"
+         (2005).
 """
 
 from typing import Literal

@@ -21,8 +21,9 @@ Roles    g grants, c1, c2, .. write and read, s stores.  `Store` and `Read` get 
 Cost     4 messages, 4 delays, 2 disk writes in a row for a first write or read; 2 messages, 2
          delays and 1 disk write for another one under the same lease.  A kill costs 2 messages
          more.
-Source   The lecture A:258-259; Gray and Cheriton, "Leases" (1989); Burrows, "The Chubby Lock
-         Service" (2006), for the epochs: its sequencers contain such a number, the lock generation.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Gray and
+         Cheriton, "Leases" (1989); Burrows, "The Chubby Lock Service" (2006), for the epochs: its
+         sequencers contain such a number, the lock generation.
 """
 
 from fractions import Fraction

@@ -16,7 +16,8 @@ Roles    g grants the lease; h1, h2, .. want to hold it.  `Acquire` asks for it,
          clock each time before it acts; and even then there may be a pause in between (see
          fencing).
 Cost     2 messages, 2 delays for each grant and each renewal; a grant is 1 disk write, of g.
-Source   Gray and Cheriton, "Leases" (1989); the lecture A:259-260, A:430-435.
+Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus"
+         (lecture, Duke University).
 """
 
 from fractions import Fraction

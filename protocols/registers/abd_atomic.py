@@ -13,7 +13,7 @@ Cost     A write is 2n messages and 2 delays, with n servers; a read 4n and 4, o
          skip.  A write is one disk write at the writer, and one at each server; a read is one at
          each server that did not know the value.
 Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995); the
-         lecture's quiz, B:70-74.
+         quiz in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from typing import Literal

@@ -14,8 +14,8 @@ Roles    w1, w2, .. write; r1, r2, .. read; S1, S2, .. store.  `Again` repeats w
          write must not get the same one.
 Cost     4n messages and 4 delays for each write and each read, with n servers; a write is one disk
          write at the writer, and one at each server.
-Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997); the lecture's quiz,
-         B:70-74.
+Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997); the quiz in
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from typing import Literal

@@ -17,8 +17,9 @@ Choices  The lecture leaves open whether a server acknowledges a write that it a
          for something new gives up what it has begun, though its messages may still arrive.
 Cost     2n messages and 2 delays for each write and each read, with n servers; a write is one disk
          write at the writer, and one at each server.
-Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995); the
-         lecture B:28-67.  Its quiz (B:70-74) is in the scenarios quiz1_*.
+Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995);
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).  Its quiz is in
+         the scenarios quiz1_*.
 """
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer

@@ -16,7 +16,8 @@ Forms    log         each process has a register with all that it ever sent, and
 Model    Asynchronous; any number of processes crash, for good.  With `memory=registers/abd_regular`
          the registers are themselves simulated by messages, and a majority must be up.
 Cost     log: one write, and one read at least, for each message; handshake: two of each.
-Source   The lecture, B:24, whose proof this is.
+Source   "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015), whose proof this
+         is.
 """
 
 from typing import Any, Literal

@@ -20,7 +20,8 @@ Roles    R is the register; w1, w2, .. write it, and r1, r2, .. read it.  A proc
          the middle of a write never ends it, so all later reads overlap it.
 Cost     No message at all.  A read is one access, and so is a write; a write that takes time is
          two.
-Source   Lamport, "On interprocess communication" (1986); the lecture B:9-24.
+Source   Lamport, "On interprocess communication" (1986); "Fault-Tolerant Distributed Services and
+         Paxos" (lecture, INF346, 2015).
 """
 
 from typing import Literal

@@ -15,7 +15,8 @@ Cost     A read costs nothing but its own request and reply: 2 messages, 2 delay
          lease takes 2(n-1) messages in each half term.  After the crash of a master everybody waits
          for the rest of the term.
 Source   Gray and Cheriton, "Leases" (1989); Chandra, Griesemer and Redstone, "Paxos Made Live"
-         (2007), section 5.2; the lecture A:424-435.
+         (2007), section 5.2; Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
+         University).
 """
 
 from dataclasses import field

@@ -18,8 +18,9 @@ Roles    p1, p2, .. accept, learn, and follow whom `omega` names: you say who th
 Cost     For each command 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader
          knows, and 1 disk write at each server.  A change of leader takes 2(n-1) messages and 2
          delays, and 3(n-1) messages for each slot that was still open.
-Source   Lamport, "The Part-Time Parliament" (1998) and "Paxos Made Simple" (2001), section 3; the
-         lecture B:367-432, whose names the messages have.
+Source   Lamport, "The Part-Time Parliament" (1998) and "Paxos Made Simple" (2001), section 3;
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015), whose names the
+         messages have.
 """
 
 from typing import Annotated, Literal

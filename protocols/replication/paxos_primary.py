@@ -20,8 +20,8 @@ Roles    p1, p2, .. are replicas over `groups`, a log that holds the groups.  `S
 Cost     For each command 2(n-1) messages, 2 delays, and 1 disk write at each replica, as in
          primary-backup; a second round of 2(n-1) tells the others.  Only a new group costs what a
          command of Multi-Paxos does.
-Source   Lamport, Malkhi and Zhou, "Vertical Paxos and Primary-Backup Replication" (2009); the
-         lecture A:424-435, A:623.
+Source   Lamport, Malkhi and Zhou, "Vertical Paxos and Primary-Backup Replication" (2009); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Annotated

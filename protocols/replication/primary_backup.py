@@ -18,8 +18,8 @@ Cost     For each command 2(n-1) messages, 2 delays until the primary knows, and
          each replica; n-1 messages more tell the others that it is committed.  A new primary sends
          its log to all.
 Source   Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources" (1976);
-         Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach" (1993); the lecture
-         A:424-435, A:623.
+         Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach" (1993); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from dataclasses import replace

@@ -20,7 +20,8 @@ Cost     2 messages and 2 delays more than the log.  If the client asks the lead
          Viewstamped Replication or Raft, that makes 2n messages and 4 delays with n servers, and
          n-1 messages more if the others are told of the commit separately.
 Source   Lamport, "Time, Clocks" (1978); Schneider, "Implementing Fault-Tolerant Services Using the
-         State Machine Approach" (1990); the lecture B:85-121, B:367-381.
+         State Machine Approach" (1990); "Fault-Tolerant Distributed Services and Paxos" (lecture,
+         INF346, 2015).
 """
 
 from typing import Any, Literal

@@ -14,7 +14,7 @@ Use      Lose, copy or delay messages, and see which promise breaks, and whether
          model.
 Model    Asynchronous; nobody crashes, nobody lies.
 Cost     1 message and 1 delay.
-Source   The lecture A:57-66, A:86-94, A:119-120.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections import Counter

@@ -20,7 +20,8 @@ Use      It carries other protocols: `app: Role = layer(over="net")`.
 Cost     2 messages and 1 delay for each message.
 Source   Bartlett, Scantlebury and Wilkinson, "A Note on Reliable Full-Duplex Transmission over
          Half-Duplex Links" (1969); Cerf and Kahn, "A Protocol for Packet Network
-         Intercommunication" (1974); the lecture A:86-94.
+         Intercommunication" (1974); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
+         Duke University).
 """
 
 from typing import Any

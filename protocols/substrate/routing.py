@@ -21,7 +21,7 @@ Model    Asynchronous; links keep their order, lose nothing, and hold `room` pac
 Cost     One message for each hop: k places clockwise in a ring, and as many as there are wrong bits
          in a hypercube.
 Source   Dally and Seitz, "Deadlock-free message routing in multiprocessor interconnection networks"
-         (1987); the lecture, A:100-118.
+         (1987); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Any, Literal

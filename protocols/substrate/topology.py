@@ -19,7 +19,8 @@ Model    Asynchronous; links lose nothing, and nobody crashes.  A link that brea
 Cost     One message for each hop.  If a link holds one flit of a packet in each unit of time, a
          packet of L flits takes h*L units for h hops if each node stores it before it sends it on,
          and h+L-1 if it sends on what it has (cut-through).
-Source   The lecture, A:96-106; Moy, OSPF Version 2 (RFC 2328).
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Moy, OSPF
+         Version 2 (RFC 2328).
 """
 
 from collections.abc import Callable, Iterator, Sequence

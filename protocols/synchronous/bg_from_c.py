@@ -8,11 +8,11 @@ Steps    Round 1: the commander sends its order to all.  From round 2 on, all ge
          and each proposes what it was told, or RETREAT if it was told nothing.
 Why      IC1 is C1.  If the commander is loyal, all loyal generals propose its order, and C2 says
          that they decide it.
-Trap     The lecture lets the subordinates alone run C (A:204).  But then n-1 generals face the same
+Trap     The lecture lets the subordinates alone run C.  But then n-1 generals face the same
          m traitors: with n = 4, three would have to bear one.  `subordinates_only` shows that.
 Cost     n-1 messages and one round more than the inner protocol.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections.abc import Mapping

@@ -4,8 +4,8 @@ Promise  IC1 and IC2 of the Byzantine generals: all loyal lieutenants decide the
          commander is loyal, what it ordered.
 Model    That of the inner protocol, `synchronous/ic_from_bg` by default.
 Cost     That of the inner protocol, most of which is wasted.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, byzantine, layer, upon

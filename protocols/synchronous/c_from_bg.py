@@ -6,8 +6,8 @@ chooses from all orders by the same rule (`c_from_ic`).
 Promise  C1 and C2, as `c_from_ic`.
 Model    That of the inner protocol, `synchronous/om` by default.
 Cost     n times that of the inner protocol, in as many rounds: 36 messages for OM(1) of 4.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from playground.protocol import Layers, Nodes

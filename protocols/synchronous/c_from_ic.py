@@ -7,8 +7,8 @@ Model    That of the inner protocol, `synchronous/ic_from_bg` by default.  C2 ne
 Rule     The value that more than half of them propose; else RETREAT.  The least value, which would
          do if generals only crashed, loses C2: a single traitor can propose a lower one.
 Cost     That of the inner protocol.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections.abc import Mapping

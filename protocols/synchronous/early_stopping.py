@@ -20,7 +20,8 @@ Why      Suppose that p hears from the same processes in round r as in round r-1
 Cost     (F+1)n(n-1) messages, as a process that has decided goes on telling what it knows.  Without
          a crash all have decided after 1 delay with rule "nonuniform", and after 2 with "uniform".
 Source   Dolev, Reischuk and Strong (1990); Charron-Bost and Schiper, "Uniform consensus is harder
-         than consensus" (2004); lecture A:148-149.
+         than consensus" (2004); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
+         Duke University).
 """
 
 from typing import Literal

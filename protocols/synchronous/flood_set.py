@@ -13,8 +13,8 @@ Why      There are more rounds than crashes, so in some round nobody crashes.  I
          round the only process that knows a value tells it to just one other, and crashes.
 Rounds   The first tick begins round 1; a process that has proposed nothing by then only listens.
 Cost     (F+1)n(n-1) messages, F+1 delays.  With `opt`, at most n(n-1) for each proposed value.
-Source   Lynch, "Distributed Algorithms" (1996), chapter 6; the lecture's synchronous model
-         (A:68-76), and "like fail-stop consensus, the algorithm requires F+1 rounds" (A:683).
+Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed Systems, Failures,
+         and Consensus" (lecture, Duke University), for the model and the F+1 rounds.
 """
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict

@@ -9,8 +9,8 @@ Model    That of the inner protocol.  By default this is `synchronous/om`, which
          traitors; `bg = "synchronous/sm"` puts signed messages in its place.
 Why      V1 is IC1 of every instance, and V2 is IC2 of the instances whose commander is loyal.
 Cost     n times that of the inner protocol, in as many rounds: 36 messages for OM(1) of 4.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections.abc import Mapping

@@ -6,8 +6,8 @@ Consensus gives Byzantine generals (`bg_from_c`), and these give interactive con
 Promise  V1 and V2, as `ic_from_bg`.
 Model    That of the inner protocol, `synchronous/c_from_ic` by default: all the way round.
 Cost     n times that of the inner protocol and n-1 messages, and one round more.
-Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); the
-         lecture A:196-205.
+Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
+         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from playground.protocol import Layers

@@ -24,7 +24,8 @@ Bound    n = 3 is too few.  A lieutenant that hears ATTACK from the commander an
 Cost     (n-1) + (n-1)(n-2) + ... + (n-1)...(n-m-1) messages, exponential in m: 9 for OM(1) of 4,
          156 for OM(2) of 7, 3609 for OM(3) of 10.  m+1 delays.
 Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); Pease, Shostak and
-         Lamport (1980) for n <= 3m; lecture A:641-688.
+         Lamport (1980) for n <= 3m; Chase, "Distributed Systems, Failures, and Consensus" (lecture,
+         Duke University).
 """
 
 from itertools import permutations

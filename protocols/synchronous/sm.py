@@ -25,8 +25,9 @@ Proof    With proof "authenticator" an order carries a code for each receiver in
          convince l2.
 Cost     (n-1) + (n-1)(n-2) = (n-1)^2 messages if all are loyal and m > 0, as each value is passed
          on once; m+1 delays.
-Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); lecture A:686-687.
-         Orders would also have to name the battle: a chain that was signed for another one is good.
+Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); Chase, "Distributed
+         Systems, Failures, and Consensus" (lecture, Duke University). Orders would also have to
+         name the battle: a chain that was signed for another one is good.
 """
 
 from collections.abc import Iterable

@@ -11,7 +11,8 @@ Length   A message takes at most D, and its receiver a moment to read it.  If cl
          rounds get longer and longer, unless somebody sets the clocks.
 Model    Timed: delays are bounded, clocks start together, links are reliable, crashes are for good.
 Cost     n(n-1) messages per round, and a little more than D.
-Source   Lynch, "Distributed Algorithms" (1996), chapters 2 and 25; the lecture A:68-76.
+Source   Lynch, "Distributed Algorithms" (1996), chapters 2 and 25; Chase, "Distributed Systems,
+         Failures, and Consensus" (lecture, Duke University).
 """
 
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Output, Pid, Role

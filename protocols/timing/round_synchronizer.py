@@ -20,7 +20,8 @@ Roles    p1.. over a protocol for rounds that takes `Propose`: FloodSet, unless 
          `suspect p2 p1` and `trust p2 p1` make you the failure detector.
 Cost     n(n-1) messages and 1 delay per round.
 Model    Asynchronous; no message is lost, except to those that are down.
-Source   Awerbuch, "Complexity of Network Synchronization" (1985); the lecture A:227-235.
+Source   Awerbuch, "Complexity of Network Synchronization" (1985); Chase, "Distributed Systems,
+         Failures, and Consensus" (lecture, Duke University).
 """
 
 from typing import Any, Literal
