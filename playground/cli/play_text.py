@@ -16,14 +16,11 @@ from playground.text.english import listed, sentence
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import plain
 from playground.views.narration import narrate
-from playground.views.pictures import picture_lines
+from playground.views.picture_export import captioned
 from playground.views.view import judged, property_rows
 
 BROAD = 120
 """Columns of the picture, where nobody minds."""
-
-READ_ALOUD = str.maketrans("├┤─→✗✓", "[]-=!+")
-"""Signs that a picture has on the screen, and what stands for them where it may be read aloud."""
 
 
 class PlaybackPrinter:
@@ -88,8 +85,8 @@ class PlaybackPrinter:
         for line in self._summary():
             say(line, indent=2, hang=2)
         session = self._playback.session
-        for row in picture_lines(session, session.state, columns() or BROAD):
-            print(f"  {shown(plain(row)).translate(READ_ALOUD).rstrip()}")
+        for row in captioned(session, (columns() or BROAD) - 2, plainly=True):
+            print(f"  {shown(plain(row))}".rstrip())
         return _judge(compared)
 
     def _summary(self) -> Iterable[str]:

@@ -16,7 +16,7 @@ from playground.session.session import Session
 from playground.text.styled_text import Line, clip, plain, visible, width
 from playground.views.canvas import Lanes, crash_sign
 from playground.views.diagram import DiagramStep, StepLog, diagram_line, note_of
-from playground.views.pictures import picture_lines
+from playground.views.picture_export import captioned
 from playground.views.view import say
 
 PITCH, ROW, LEFT, TOP = 130, 30, 70, 60
@@ -25,7 +25,7 @@ PITCH, ROW, LEFT, TOP = 130, 30, 70, 60
 NEIGHBOURS = 40
 """So many labels of messages before it may stand where the next one would."""
 
-LINE, BROAD = 17, 140
+LINE, BROAD = 15, 120
 """Pixels between the lines of the picture below the diagram, and its columns at most."""
 
 LETTER = 7.3
@@ -35,7 +35,7 @@ STYLE = """\
     svg { background: #fbfbf8;
       font: 12px ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace; }
     text { fill: #1c1f24; }
-    .title, .name { font-weight: bold; }
+    .title, .name, .strong { font-weight: bold; }
     .dim { fill: #6b7078; }
     .good { fill: #1d7a3a; }
     .bad { fill: #b3261e; }
@@ -78,7 +78,7 @@ def as_text(session: Session, columns: int = 120) -> str:
     lanes = Lanes.fit(session.world.rules.pids, columns, session.state.step)
     rows = [lanes.head()]
     rows += [diagram_line(lanes, chronicle[n], 0) for n in range(1, session.state.step + 1)]
-    if picture := picture_lines(session, session.state, columns):
+    if picture := captioned(session, columns):
         rows += [(), *picture]
     return "".join(f"{visible(plain(row)).rstrip()}\n" for row in rows)
 
@@ -125,7 +125,7 @@ class _Drawing:
         longest = max((width(_note(m)) for m in self.moments), default=0)
         self.width = round(self.notes + longest * LETTER + 20)
         self.foot = TOP + ROW * (len(self.moments) + 2) - 6
-        self.picture = picture_lines(session, session.state, BROAD)
+        self.picture = captioned(session, BROAD)
         widest = max((len(plain(row)) for row in self.picture), default=0)
         self.width = max(self.width, round(LEFT + widest * LETTER))
         self.height = self.foot + 22 + LINE * (len(self.picture) + 1) * bool(self.picture)

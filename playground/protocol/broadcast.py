@@ -23,7 +23,7 @@ from typing import Any, NamedTuple
 from playground.protocol.events import Decision, Event, Input, Pid
 from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.roles import Role
 
@@ -101,7 +101,7 @@ def read(system: System) -> dict[Pid, Log]:
 
 @picture(sees=[history])
 def deliveries(system: System) -> Table:
-    """What each process has delivered, in order.  Marked where two have delivered differently."""
+    """What each process has delivered, in order."""
     places: dict[str, set[Copy]] = {}
     cells: dict[tuple[Pid, str], Copy] = {}
     for pid, log in read(system).items():
@@ -113,7 +113,9 @@ def deliveries(system: System) -> Table:
         for (pid, place), copy in cells.items()
     }
     processes = dict.fromkeys(p.pid for p in system.all(Role))  # each once, however many layers
-    return grid("delivered", processes, places, marked)
+    split = next((place for place, copies in places.items() if len(copies) > 1), None)
+    note = Cell(f"they first differ at place {split}", "warn") if split else ""
+    return of_nodes(system, grid("delivered", processes, places, marked, note))
 
 
 @always(sees=[history], needs=CRASH_STOP)

@@ -16,6 +16,7 @@ from typing import Literal
 from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.observations import outputs
+from playground.protocol.pictures import Cell, Table, grid, picture
 from playground.protocol.properties import (
     Clash,
     Property,
@@ -110,3 +111,14 @@ def _decided(system: System, role: type[Role]) -> list[tuple[Pid, Value]]:
 
 def _loyal(system: System, role: type[Role]) -> set[Pid]:
     return {g.pid for g in system.correct(role)} & {g.pid for g in system.up(role)}
+
+
+@picture(sees=[decisions])
+def orders(system: System) -> Table:
+    """What each loyal general has decided."""
+    pids = dict.fromkeys(general.pid for general in system.all(Role))  # one may have layers
+    traitors = pids.keys() - {general.pid for general in system.correct(Role)}
+    told = sorted(system.seen(decisions), key=repr)
+    cells: dict[tuple[str, Pid], object] = {("decided", pid): d.value for pid, d in told}
+    cells |= {("decided", pid): Cell("traitor", "dim") for pid in traitors}
+    return grid("", ["decided"], pids, cells)

@@ -11,11 +11,12 @@ protocol.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from typing import Literal
 
 from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import outputs
-from playground.protocol.pictures import Cell, Mark, Table, grid, picture
+from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
 from playground.protocol.properties import (
     Clash,
     System,
@@ -152,22 +153,42 @@ def decided(system: System) -> Verdict:
 
 @picture(sees=[votes, decisions, grants])
 def sites(system: System) -> Table:
-    """How each node voted, what it decided, and who has its locks."""
-    up = {node.pid for node in system.up(Role)}
-    done = dict(system.seen(decisions))
-    cells: dict[tuple[Pid, str], object] = {}
-    for pid, voted in system.seen(votes):
-        cells[pid, "vote"] = voted.vote
-        if voted.vote == "yes" and pid not in done:
-            cells[pid, "outcome"] = Cell("in doubt", "warn")
-            cells[pid, "locks"] = Cell("held", "warn")
-    for pid, decided in done.items():
-        mark: Mark = "good" if decided.outcome == "commit" else "bad"
-        cells[pid, "outcome"] = Cell(decided.outcome, mark)
-    cells |= {(pid, "locks"): f"given to {granted.tx}" for pid, granted in system.seen(grants)}
+    """How each site voted, what it decided, and who has its locks."""
+    return site_table(system, {}, {})
+
+
+def site_table(
+    system: System, disks: Mapping[Pid, str], waits: Mapping[Pid, Iterable[str]]
+) -> Table:
+    """The same with what each site has on disk and whom it waits for, if a protocol says so."""
     pids = dict.fromkeys(node.pid for node in system.all(Role))  # one may have several layers
-    cells |= {(pid, "node"): Cell("down", "bad") for pid in pids if pid not in up}
-    return grid("", pids, ["node", "vote", "outcome", "locks"], cells)
+    down = pids.keys() - {node.pid for node in system.up(Role)}
+    cells: dict[tuple[Pid, str], object] = {(pid, "on disk"): disks[pid] for pid in disks}
+    cells |= {(pid, "vote"): voted.vote for pid, voted in sorted(system.seen(votes), key=repr)}
+    for pid, outcome in outcomes(system).items():
+        cells[pid, "outcome"] = outcome
+        cells[pid, "locks"] = Cell("held", "warn") if outcome == IN_DOUBT else ""
+    cells |= {(pid, "locks"): f"to {g.tx}" for pid, g in sorted(system.seen(grants), key=repr)}
+    for pid in waits.keys() - down:
+        awaited = sorted({*waits[pid]} - {pid})
+        cells[pid, "waits for"] = Cell(" ".join(awaited), "bad" if down & {*awaited} else "")
+    columns = ["vote", *["on disk"] * bool(disks), "outcome", "locks", *["waits for"] * bool(waits)]
+    extras = ["vote", "locks", "on disk", "waits for"]
+    return of_nodes(system, grid("", pids, columns, cells, extras=extras))
+
+
+IN_DOUBT = Cell("in doubt", "warn")
+
+
+def outcomes(system: System) -> dict[Pid, Cell]:
+    """For a picture: what each site has decided, or that it is in doubt."""
+    found = dict.fromkeys(_voters(system, "yes"), IN_DOUBT)
+    agreed = agreement(system)
+    for pid, _ in system.seen(decisions):
+        said = "+".join(sorted(d.outcome for p, d in system.seen(decisions) if p == pid))
+        mark: Mark = "good" if said == "commit" else "strong"
+        found[pid] = Cell(said, mark) if agreed else Cell(f"{said} ✗", "bad")
+    return found
 
 
 @showpiece(sees=[decisions, votes], crashes=1)

@@ -7,12 +7,14 @@ crash.  Plain agreement speaks of correct processes only.
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from playground.protocol.events import Decision, Input
+from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import inputs, outputs
-from playground.protocol.pictures import Cell, Mark, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, picture
 from playground.protocol.properties import (
     Clash,
     Property,
@@ -77,13 +79,58 @@ def irrevocable(system: System) -> Verdict:
 @picture(sees=[proposals, decisions])
 def proposed_and_decided(system: System) -> Table:
     """What each process proposed, and what it decided."""
-    cells: dict[tuple[str, str], Any] = {}
-    cells |= {("proposed", pid): asked.value for pid, asked in system.seen(proposals)}
-    agreed = len({told.value for _, told in system.seen(decisions)}) == 1
-    mark: Mark = "good" if agreed else "bad"
-    cells |= {("decided", pid): Cell(told.value, mark) for pid, told in system.seen(decisions)}
+    asked, told = sorted(system.seen(proposals), key=repr), sorted(system.seen(decisions), key=repr)
+    agreed = len({decided.value for _, decided in told}) == 1
+    cells: dict[tuple[str, str], Any] = {("proposed", pid): p.value for pid, p in asked}
+    for pid, _ in told:
+        said = "+".join(str(decided.value) for who, decided in told if who == pid)
+        cells["decided", pid] = Cell(said, "good") if agreed else Cell(f"{said} ✗", "bad")
     pids = dict.fromkeys(node.pid for node in system.all(Role))  # a node may have layers
+    for pid in pids.keys() - {node.pid for node in system.up(Role)}:
+        cells.setdefault(("decided", pid), Cell("down", "dim"))
     return grid("", ["proposed", "decided"], pids, cells)
+
+
+def ballot_table(
+    acceptors: Sequence[Pid],
+    answers: Mapping[tuple[Any, Pid], object],
+    promises: Iterable[tuple[Any, Pid]],
+    commands: Iterable[tuple[Any, Value]],
+    votes: Iterable[tuple[Pid, tuple[Any, Value]]],
+) -> Table:
+    """Ballots against acceptors: their `answers` short of a vote, their votes, and the quorums.  If
+    a ballot has several values, which takes a bug or a forgery, each vote names its own."""
+    cast = sorted(votes, key=repr)
+    quorums = _tallies([b for b, _ in {*promises}], [vote for _, vote in cast], len(acceptors))
+    values: dict[Any, list[str]] = {}
+    for ballot, value in sorted({*commands, *(vote for _, vote in cast)}, key=repr):
+        values.setdefault(ballot, []).append(str(value))
+    cells = {**answers} | {(ballot, "quorum"): tally for ballot, tally in quorums.items()}
+    for ballot, some in values.items():
+        one = some[0] + " ✓" * (quorums.get(ballot) == CHOSEN)
+        cells[ballot, "value"] = one if len(some) == 1 else Cell(f"{'+'.join(some)} ✗", "bad")
+    for pid, (ballot, _) in cast:
+        cells[ballot, pid] = Cell("accepted", "good")
+        if len(values[ballot]) > 1:
+            own = "+".join(str(v) for p, (b, v) in cast if (p, b) == (pid, ballot))
+            cells[ballot, pid] = Cell(f"{own} accepted", "good")
+    ballots = sorted({ballot for ballot, _ in cells})
+    return grid("ballot", ballots, ["value", *acceptors, "quorum"], cells, extras=["quorum"])
+
+
+CHOSEN = Cell("chosen", "good")
+
+
+def _tallies(promised: list[Any], accepted: list[tuple[Any, Value]], n: int) -> dict[Any, Cell]:
+    """How far each ballot has come, given the promises and the votes of n acceptors."""
+    found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in Counter(promised).items()}
+    won = sorted(ballot for ballot, count in Counter(promised).items() if 2 * count > n)
+    found |= dict.fromkeys(won, Cell("outbid", "dim"))
+    found |= {ballot: Cell(f"{promised.count(ballot)}/{n} leads", "strong") for ballot in won[-1:]}
+    chosen = [vote for vote, count in Counter(accepted).items() if 2 * count > n]
+    agreed = len({value for _, value in chosen}) == 1
+    verdict = CHOSEN if agreed else Cell("chosen ✗", "bad")
+    return found | {ballot: verdict for ballot, _ in chosen}
 
 
 def termination(*roles: type[Role]) -> Property:

@@ -26,7 +26,7 @@ from playground.protocol.events import Input, Output, Pid, ranked
 from playground.protocol.measures import measure
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.observations import trace
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, between, eventually
 from playground.protocol.roles import Role
 from playground.protocol.showpieces import showpiece
@@ -141,16 +141,22 @@ def freshness(before: System, after: System) -> Verdict:
 
 @picture()
 def suspicions(system: System) -> Table:
-    """Whom each process takes for dead, and whom it follows.  It may be wrong."""
+    """What the process of each row thinks of the others; ✗ where it suspects one that is up."""
     up = {p.pid for p in system.up(Detector)}
+    pids = dict.fromkeys(p.pid for p in system.all(Detector))
     cells: dict[tuple[Pid, Pid], object] = {
-        (p.pid, who): Cell("wrongly dead", "bad") if who in up else Cell("dead", "good")
+        (pid, who): Cell("alive", "dim" if who in up else "warn")
+        for pid in up
+        for who in pids
+        if who != pid
+    }
+    cells |= {
+        (p.pid, who): Cell("dead ✗", "bad") if who in up else Cell("dead", "good")
         for p in system.up(Detector)
         for who in p.suspected
     }
     cells |= {(p.pid, p.leader): "leads" for p in system.up(Detector) if p.leader}
-    pids = [p.pid for p in system.all(Detector)]
-    return grid("", pids, pids, cells)
+    return of_nodes(system, grid("thinks of", pids, pids, cells))
 
 
 @eventually(lasting=False)

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import outputs
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, at_most_one, eventually
 from playground.protocol.roles import Role
 
@@ -59,12 +59,9 @@ def elected(system: System) -> Verdict:
 @picture()
 def followers(system: System) -> Table:
     """Whom each process follows."""
-    agreed = one_leader(system)
-    cells: dict[tuple[Pid, Pid], object] = {}
-    for p in system.up(Candidate):
-        if p.leader == p.pid:
-            cells[p.pid, p.pid] = Cell("leads", "good" if agreed else "bad")
-        elif p.leader:
-            cells[p.pid, p.leader] = "follows"
-    pids = [p.pid for p in system.all(Candidate)]
-    return grid("", pids, pids, cells)
+    leads = Cell("itself", "good") if one_leader(system) else Cell("itself ✗", "bad")
+    cells = {
+        (p.pid, "its leader"): leads if p.leader == p.pid else p.leader or Cell("none", "dim")
+        for p in system.up(Candidate)
+    }
+    return of_nodes(system, grid("", [p.pid for p in system.all(Candidate)], ["its leader"], cells))

@@ -14,9 +14,9 @@ from __future__ import annotations
 
 from typing import Literal
 
-from playground.protocol.events import Decision, Event, Input, Pid
-from playground.protocol.observations import trace
-from playground.protocol.pictures import Bar, Timeline, picture
+from playground.protocol.events import Crashed, Decision, Input, Pid
+from playground.protocol.observations import Told, trace
+from playground.protocol.pictures import Bar, Timeline, periods, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.roles import Role
 
@@ -47,7 +47,7 @@ class Competitor(Role):
         return "out"
 
 
-visits = trace(Enter, Entered, Left)
+visits = trace(Enter, Entered, Left, Crashed)
 
 
 @always("ME.S1")
@@ -67,19 +67,34 @@ def served(system: System) -> Verdict:
 def visits_over_time(system: System) -> Timeline:
     """Who waited, who was inside, and when."""
     told = system.told(visits)
-    clash = not mutual_exclusion(system)
-    lanes = {p.pid: _bars(p.pid, told, clash) for p in system.all(Competitor)}
-    return Timeline([*lanes.items()])
+    shared = _shared(told)
+    return Timeline([(p.pid, _bars(p.pid, told, shared)) for p in system.all(Competitor)])
 
 
-def _bars(pid: Pid, told: tuple[tuple[Pid, Event], ...], clash: bool) -> list[Bar]:
+def _shared(told: Told) -> set[int]:
+    """Where those visits began that overlap another one."""
+    inside: dict[Pid, int] = {}
+    shared: set[int] = set()
+    for at, (pid, event) in enumerate(told):
+        if isinstance(event, Entered):
+            inside[pid] = at
+        elif not isinstance(event, Enter):
+            inside.pop(pid, None)
+        if len(inside) > 1:
+            shared.update(inside.values())
+    return shared
+
+
+def _bars(pid: Pid, told: Told, shared: set[int]) -> list[Bar]:
     """One for each time that it waited or was inside; the last may go on."""
-    moments = [(at, event) for at, (who, event) in enumerate(told) if who == pid]
-    ends = [at for at, _ in moments[1:]] + [None]
-    bars = []
-    for (start, event), end in zip(moments, ends, strict=False):
-        if isinstance(event, Enter):
+    bars: list[Bar] = []
+    for start, end, event in periods(told, pid):
+        if isinstance(event, Enter) and bars and bars[-1].end == start:  # asking again is ignored
+            bars[-1] = Bar(bars[-1].start, end, bars[-1].text, bars[-1].mark)
+        elif isinstance(event, Enter):
             bars.append(Bar(start, end, "waits", "dim"))
         elif isinstance(event, Entered):
-            bars.append(Bar(start, end, "inside", "bad" if clash and end is None else "good"))
+            bars.append(Bar(start, end, "inside", "bad" if start in shared else "good"))
+        elif isinstance(event, Crashed):
+            bars.append(Bar(start, start, "crashes", "dim"))
     return bars

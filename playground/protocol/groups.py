@@ -20,7 +20,7 @@ from typing import NamedTuple
 from playground.protocol.broadcast import CRASH_STOP, Copy, Delivered
 from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import traces
-from playground.protocol.pictures import Table, grid, picture
+from playground.protocol.pictures import Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.roles import Role
 
@@ -81,10 +81,10 @@ def views(system: System) -> Table:
     for pid, mine in stays(system):
         for view, delivered, _ in mine:
             vids.add(view.vid)
-            said = [", ".join(view.members), *map(str, delivered)]
-            cells[pid, f"view {view.vid}"] = "; ".join(said)
+            got = f" got {', '.join(map(str, delivered))}" if delivered else ""
+            cells[pid, f"view {view.vid}"] = "{" + ",".join(view.members) + "}" + got
     processes = dict.fromkeys(p.pid for p in system.all(Role))
-    return grid("", processes, [f"view {vid}" for vid in sorted(vids)], cells)
+    return of_nodes(system, grid("", processes, [f"view {vid}" for vid in sorted(vids)], cells))
 
 
 @always("GM.S1", sees=[history], needs=CRASH_STOP)

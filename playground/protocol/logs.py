@@ -14,13 +14,13 @@ Source  Lamport, "Time, Clocks" (1978) and "The Part-Time Parliament" (1998); Sc
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
 from playground.protocol.events import Decision, Input, Output
 from playground.protocol.observations import inputs, outputs, trace
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import (
     Clash,
     Property,
@@ -127,20 +127,27 @@ def logs(system: System) -> Table:
     return by_slot({pid: known[pid] for pid in servers}, {pid: max(known[pid]) for pid in servers})
 
 
+def of_servers(system: System, table: Table, leaders: Iterable[str]) -> Table:
+    """Logs with their leaders.  A note tells of commits that clash, even if one has been
+    overwritten since."""
+    verdict = same_log(system)
+    note = "" if verdict else Cell(str(verdict), "bad")
+    return of_nodes(system, Table(table.head, table.rows, note), leaders)
+
+
 def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Slot]) -> Table:
-    """The log of each server, one slot below the other.  What stands in a slot above `done` has a
-    question mark, as it may still be replaced; what contradicts another server is marked."""
-    slots = range(1, 1 + max((slot for log in entries.values() for slot in log), default=0))
-    cells: dict[tuple[Slot, str], Cell] = {}
+    """The logs of servers, one below the other.  What stands in a slot above `done` has a question
+    mark, as it may still be replaced; what contradicts another server is marked."""
+    slots = range(1, 1 + max((slot for log in entries.values() for slot in log), default=1))
+    cells: dict[tuple[str, str], Cell] = {}
     for slot in slots:
-        final = {log[slot] for pid, log in entries.items() if slot in log and slot <= done[pid]}
-        for pid, log in entries.items():
-            if slot in log and slot <= done[pid]:
-                clash, text = len(final) > 1, said(log[slot])
-                cells[slot, pid] = Cell(f"{text} (!)", "bad") if clash else Cell(text, "")
-            elif slot in log:
-                cells[slot, pid] = Cell(f"{said(log[slot])} ?", "dim")
-    return grid("slot", slots, [*entries], cells)
+        held = {pid: log[slot] for pid, log in entries.items() if slot in log}
+        clash = len({command for pid, command in held.items() if slot <= done[pid]}) > 1
+        for pid, command in held.items():
+            final = Cell(f"{said(command)} ✗", "bad") if clash else Cell(f"{said(command)} ✓", "")
+            tentative = Cell(f"{said(command)} ?", "dim")
+            cells[pid, str(slot)] = final if slot <= done[pid] else tentative
+    return grid("slot", entries, map(str, slots), cells)
 
 
 def progress(*roles: type[Role]) -> Property:

@@ -17,15 +17,17 @@ Source  Lamport, On interprocess communication (1986); Herlihy and Wing, Lineari
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
+from functools import lru_cache
 from typing import Any
 
 from playground.histories import causality, history, orders, registers
 from playground.histories.history import History, Judgement
 from playground.histories.objects import Register
 from playground.protocol.events import Crashed, Decision, Event, Input, Pid
+from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, Trace
-from playground.protocol.pictures import Timeline, over_time, picture
+from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.records import Record
 from playground.protocol.roles import Role
@@ -154,9 +156,18 @@ def answered(system: System) -> Verdict:
 
 @picture(sees=[operations])
 def operations_over_time(system: System) -> Timeline:
-    """What each client did, and when; marked are those that no order in time explains."""
-    told = history_of(system.told(operations))
-    return over_time(told, registers.atomic(told).operations)
+    """What each client did, and when."""
+    return _over_time(system.told(operations))
+
+
+@lru_cache(maxsize=8)  # it is drawn at every key, and most steps add nothing to the history
+def _over_time(told: Told) -> Timeline:
+    return timeline(history_of(told))
+
+
+def timeline(told: History, excused: Container[int] = ()) -> Timeline:
+    """The picture of a history; reads that were invoked at the `excused` places are not judged."""
+    return over_time(told, registers.atomic, excused)
 
 
 def waiting(system: System) -> list[Pid]:

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any, ClassVar, Literal
 
 from playground.histories import history, orders
@@ -25,8 +26,9 @@ from playground.histories.history import UNKNOWN, History
 from playground.histories.linear import linearizable as judged
 from playground.histories.objects import CasRegister, OwnedMutex, Sequential
 from playground.protocol.events import Decision, Event, Input, Output, Pid
-from playground.protocol.observations import outputs, trace
-from playground.protocol.pictures import Timeline, over_time, picture
+from playground.protocol.history_picture import over_time
+from playground.protocol.observations import Told, outputs, trace
+from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.roles import Role
 from playground.values import Map
@@ -250,7 +252,12 @@ def answered(system: System) -> Verdict:
 def operations_over_time(system: System) -> Timeline:
     """What each client called, and when."""
     [kind] = {client.object for client in system.all(Client)} or {"register"}
-    return over_time(history_of(system.told(operations), kind))
+    return _over_time(system.told(operations), kind)
+
+
+@lru_cache(maxsize=8)  # it is drawn at every key, and most steps add nothing to the history
+def _over_time(told: Told, kind: Kind) -> Timeline:
+    return over_time(history_of(told, kind), lambda part: judged(part, OBJECTS[kind]))
 
 
 def history_of(told: Iterable[tuple[Pid, Event]], kind: Kind) -> History:

@@ -73,5 +73,17 @@ def traffic(system: System) -> Table:
         link = f"{src}>{dst}"
         cells["sent", link] = " ".join(map(str, sent))
         right = sent[: len(arrived)] == arrived
-        cells["arrived", link] = Cell(" ".join(map(str, arrived)), "good" if right else "bad")
+        came = " ".join(map(str, arrived))
+        cells["arrived", link] = Cell(came, "good") if right else Cell(f"{came} ✗", "bad")
     return grid("", ["sent", "arrived"], sorted({link for _, link in cells}), cells)
+
+
+def addressed(body: Any, to: Pid) -> str:
+    """A packet in a picture: "hello to p3"."""
+    return str(body) if body == f"to {to}" else f"{body} to {to}"
+
+
+def received(system: System) -> dict[Pid, str]:
+    """For a picture: how many packets have arrived at each node."""
+    counts = Counter(pid for pid, event in system.told(handed) if isinstance(event, Arrived))
+    return {pid: f"got {count}" for pid, count in counts.items()}

@@ -14,6 +14,7 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.text.native import fields, native
+from playground.views.picture_export import as_json
 
 
 def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -> dict[str, Any]:
@@ -30,6 +31,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "cost": cost(session.state),
         "state": state(session),
         "expectations": compared,
+        "pictures": as_json(session),
     }
 
 

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Word
 from playground.side_by_side.partition_status import Seat, Seating, phases, seating
-from playground.text.styled_text import Cell, Line, length, line, pad, visible
-from playground.views.pictures import picture_lines
+from playground.text.styled_text import Cell, Line, line, pad, plain, visible
+from playground.views.pictures import drawings, figure
 from playground.views.view import SIGNS, NodeView, node_view
 
 TAGS = {"reached": "good", "holds": "good", "open": "warn"}
@@ -47,10 +48,11 @@ def lane_lines(
 
 
 def _picture(session: Session, before: State, columns: int) -> list[Line]:
-    """That of the protocol, if it has room as it is."""
-    lines = picture_lines(session, before, 1_000)
-    fits = 1 < len(lines) <= PICTURE and all(length(row) <= columns for row in lines)
-    return [*lines, ()] if fits else []
+    """The first one of the protocol, if it has room without being cut."""
+    first = drawings(session, before, session.state)[:1]
+    lines = [row for now, then in first for row in figure(now, then, columns)]
+    cut = any(re.search(r"\w…|… ", plain(row)) for row in lines)
+    return [*lines, ()] if 1 < len(lines) <= PICTURE and not cut else []
 
 
 def verdicts(session: Session) -> Iterator[Line]:

@@ -5,28 +5,28 @@ What was not there at an earlier moment is marked as new.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from itertools import accumulate
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import accumulate, zip_longest
+from math import inf
 from typing import Any
 
-from playground.protocol.pictures import Bar, Cell, Drawing, Mark, Table, Timeline
+from playground.protocol.pictures import DOWN, LEADS, Drawing, Network, Table, Timeline
 from playground.session.session import Session
 from playground.session.state import State
-from playground.text.styled_text import Line, clip, line, pad, plain, short, width
+from playground.text.styled_text import Cell, Line, line, pad, plain, width, wrap
+from playground.views.marks import mark_of, signed, tag_of, text_of
 
-NARROW = 3
+NARROW = 4
 """Columns that a column of a table keeps, however little room there is."""
 
-ENDING = 10
+SLOT = 24
+"""The same for a slot of a log, whose sign stands at its end."""
+
+NEW = "▸"
+"""Before a cell that has just changed, as in the pane of a node: its colour may be taken."""
+
+ENDING = 11
 """Columns for "… 380 more"."""
-
-
-def picture_lines(
-    session: Session, before: State, columns: int, state: State | None = None
-) -> list[Line]:
-    """All pictures of the protocol in this state, by default the present one, one below the
-    other."""
-    return stacked(drawings(session, before, state or session.state), columns)
 
 
 Drawings = Sequence[tuple[Drawing, Drawing]]
@@ -42,118 +42,157 @@ def stacked(pictures: Drawings, columns: int) -> list[Line]:
     return [row for now, then in pictures for row in ((), *drawn(now, then, columns))][1:]
 
 
-def abridged(lines: Sequence[Line], rows: int) -> list[Line]:
-    """At most so many lines of pictures: the heads of tables, what is new or wrong, and then the
-    last rows with something in them, as logs and ballots grow at their end."""
-    if len(lines) <= rows:
-        return [*lines]
+def unfolded(pictures: Drawings, columns: int) -> Drawings:
+    """With logs that are too wide cut into several tables, so that every slot is shown."""
+    return [(part, then) for now, then in pictures for part in _parts(now, columns)]
 
-    def weight(index: int) -> tuple[bool, bool, bool, int]:
+
+def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
+    if not (isinstance(drawing, Table) and _numbered(drawing.head)):
+        return [drawing]
+    table = [drawing.head, *drawing.rows]
+    names, *slots = (max(width(text_of(c)) for c in each) + 2 for each in zip(*table, strict=True))
+    starts, used = [1], names - 1
+    for x, needed in enumerate(slots, 1):
+        if used + needed > columns and x > 1:
+            starts.append(x)
+            used = names - 1
+        used += needed
+    parts: list[Drawing] = []
+    for start, end in zip_longest(starts, starts[1:]):
+        head, *rows = ([row[0], *row[start:end]] for row in table)
+        parts.append(Table(head, rows, "" if end else drawing.note))
+    return parts
+
+
+def _numbered(head: Sequence[str]) -> bool:
+    return len(head) > 1 and all(name.strip().isdecimal() for name in head[1:])
+
+
+def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
+    """The same in at most so many rows, and how many rows of tables and lists that leaves out."""
+    parts = [drawn(now, then, columns) for now, then in pictures]
+    room, omitted = rows - len(parts) + 1, 0
+    for done, n in enumerate(sorted(range(len(parts)), key=lambda n: len(parts[n]))):
+        share = max(room // (len(parts) - done), 0)
+        if len(parts[n]) > share:
+            parts[n], more = _within(*pictures[n], columns, share)
+            omitted += more
+        room -= len(parts[n])
+    return [row for part in parts if part for row in ((), *part)][1:], omitted
+
+
+def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
+    """The note goes first, unless it is marked."""
+    below = note_lines(now, columns) if mark_of(now.note) else []
+    if 3 * len(below) > rows:
+        below = []
+    lines = figure(now, then, columns, rows - len(below))
+    kept = _abridged(lines, rows - len(below), headed=isinstance(now, Table))
+    return [*kept, *below], len(lines) - len(kept)
+
+
+def _abridged(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
+    """The head of a table, what is wrong or new, and then the last rows with something in them, as
+    ballots and rounds grow at their end."""
+
+    def weight(index: int) -> tuple[int, ...]:
         tags = [tag for text, tag in lines[index] if text.strip(" …")]
-        head = {*tags} == {"dim"} and (index == 0 or not lines[index - 1])
-        return head, "now" in tags or "✗" in plain(lines[index]), len(tags) > 1, index
+        wrong = "✗" in plain(lines[index]) or ("warn" in tags and not headed)
+        new = "now" in tags or NEW in plain(lines[index])
+        return headed and index == 0, wrong, new, len(tags) > 1, index
 
-    kept = sorted(range(len(lines)), key=weight, reverse=True)[: max(rows, 0)]
+    kept = sorted(range(len(lines)), key=weight, reverse=True)[:rows]
     return [lines[index] for index in sorted(kept)]
 
 
 def drawn(now: Drawing, then: Drawing, columns: int) -> list[Line]:
-    """One drawing; what differs from an earlier one of the same picture is marked."""
-    if not (now.rows if isinstance(now, Table) else now.lanes):
-        return [line(("nothing so far", "dim"))]
-    if isinstance(now, Table):
-        return list(_table(now, then if isinstance(then, Table) else Table((), ()), columns))
-    return list(_timeline(now, then if isinstance(then, Timeline) else Timeline(()), columns))
+    """One drawing with its note; what differs from an earlier one is marked."""
+    return [*figure(now, then, columns), *note_lines(now, columns)]
+
+
+def note_lines(drawing: Drawing, columns: int) -> list[Line]:
+    mark = mark_of(drawing.note)
+    text = signed(text_of(drawing.note), mark)
+    return wrap(line((text, mark or "dim")), columns, indent=2) if text else []
+
+
+def figure(
+    now: Drawing, then: Drawing, columns: int, rows: float = inf, large: bool = False
+) -> list[Line]:
+    """A drawing without its note.  A graph shrinks to so many rows, and grows if `large`."""
+    if isinstance(now, Table) and now.rows:
+        return [*_table(now, then if isinstance(then, Table) else Table((), ()), columns)]
+    if isinstance(now, Timeline) and now.lanes:
+        from playground.views.timeline import timeline_lines  # most first screens do without
+
+        return [*timeline_lines(now, then if isinstance(then, Timeline) else Timeline(()), columns)]
+    if isinstance(now, Network) and (now.nodes or now.arrows):
+        from playground.views.network import network_lines  # likewise
+
+        earlier = then if isinstance(then, Network) else Network({}, ())
+        return network_lines(now, earlier, columns, rows, large)
+    return [line(("nothing so far", "dim"))]
 
 
 # ---- tables
 
 
 def _table(now: Table, then: Table, columns: int) -> Iterator[Line]:
-    known = {row[0]: dict(zip(then.head, row, strict=False)) for row in then.rows}
-    grid = [now.head, *([_text(cell) for cell in row] for row in now.rows)]
-    widths = _fitting([max(map(width, column)) for column in zip(*grid, strict=True)], columns)
-    left_out = len(now.head) - len(widths)
-    names = ((f"{pad(name, w)}  ", "dim") for name, w in zip(now.head, widths, strict=False))
-    yield line(*names, (f"… {left_out} more" if left_out else "", "dim"))
-    for row in now.rows:
-        old = known.get(row[0], {})
-        yield line(
-            *(
-                (f"{pad(_text(cell), w)}  ", _tag(cell, name not in old or old[name] != cell))
-                for name, cell, w in zip(now.head, row, widths, strict=False)
-            )
-        )
+    known = {_name(row): dict(zip(then.head, row, strict=False)) for row in then.rows}
+    grid = [[(f" {name}" if x else name, "dim") for x, name in enumerate(now.head)]]
+    grid += [_row(now.head, row, known.get(_name(row), {})) for row in now.rows]
+    table = [*zip(*grid, strict=True)]
+    extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
+    widths, left_out = _fitting(table, columns, extras)
+    for y, row in enumerate(grid):
+        cells = ((f"{pad(row[x][0], w)} ", row[x][1]) for x, w in widths.items())
+        yield line(*cells, (f" … {left_out} more" if left_out and not y else "", "dim"))
 
 
-def _fitting(widths: list[int], columns: int) -> list[int]:
-    """The widest give way first.  Where even narrow ones have no room, the last are left out."""
-    if sum(min(w, NARROW) + 2 for w in widths) > columns:
-        ends = accumulate(w + 2 for w in widths)
-        return widths[: max(1, sum(end <= columns - ENDING for end in ends))]
-    while sum(widths) + 2 * len(widths) > columns and max(widths) > NARROW:
-        widths[widths.index(max(widths))] -= 1
-    return widths
+def _name(row: Sequence[Any]) -> str:
+    """A node's row is still the same when it comes to lead, or crashes."""
+    return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 
 
-def _text(cell: Any) -> str:
-    value = cell.value if isinstance(cell, Cell) else cell
-    return value if isinstance(value, str) else short(value)
+def _row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[Cell]:
+    cells: list[Cell] = []
+    for name, cell in zip(head, row, strict=True):
+        text, new = text_of(cell), name not in old or old[name] != cell
+        sign = NEW if new and text else " "
+        cells.append((sign + text if cells else text, tag_of(cell, new)))
+    return cells
 
 
-def _tag(cell: Any, new: bool) -> str:
-    mark: Mark = cell.mark if isinstance(cell, Cell) else ""
-    return "now" if new and mark in ("", "dim") and _text(cell) else mark
+def _fitting(
+    table: Sequence[Sequence[Cell]], columns: int, extras: Iterable[int]
+) -> tuple[dict[int, int], int]:
+    """The width of each column that is shown, and how many find no room.  Extras give way
+    first, then the widest.  Of numbered columns, the slots of a log, fewer are shown instead: the
+    wrong ones, the new ones, and the last."""
+    widths = {x: max(width(text) for text, _ in column) for x, column in enumerate(table)}
+    for x in extras:
+        if _total(widths.values()) > columns:
+            widths.pop(x, None)
+    order = [*widths]
+    numbered = _numbered([column[0][0] for column in table])
+    if _total(min(w, SLOT if numbered else NARROW) for w in widths.values()) > columns:
+        if numbered:
+            order.sort(key=lambda x: (x == 0, *_urgency(table[x]), x), reverse=True)
+        ends = accumulate(widths[x] + 1 for x in order)
+        count = max(1 + numbered, sum(end <= columns - ENDING for end in ends))
+        columns -= ENDING * (count < len(order))
+        widths = {x: widths[x] for x in sorted(order[:count])}
+    while _total(widths.values()) > columns and max(widths.values()) > NARROW:
+        wide = (x for x in widths if widths[x] > NARROW)
+        widths[max(wide, key=lambda x: widths[x] if x else widths[x] / 2)] -= 1  # names count more
+    return widths, len(order) - len(widths)
 
 
-# ---- timelines
+def _total(widths: Iterable[int]) -> int:
+    return sum(w + 1 for w in widths)
 
 
-def _timeline(now: Timeline, then: Timeline, columns: int) -> Iterator[Line]:
-    names = max((width(name) for name, _ in now.lanes), default=0)
-    places = _places([bar for _, bars in now.lanes for bar in bars])
-    first = next(p for p, x in enumerate(places) if places[-1] - x <= max(columns - names - 3, 0))
-    known = {name: [*bars] for name, bars in then.lanes}
-    for name, bars in now.lanes:
-        old = known.get(name, [])
-        yield line((f"{pad(name, names)} ", "name"), *_lane(bars, old, places, first))
-
-
-def _places(bars: Sequence[Bar]) -> list[int]:
-    """The column of each event, and at last of the present: every bar has room for its text."""
-    last = 1 + max((max(bar.start, bar.end or 0) for bar in bars), default=0)
-    ending: dict[int, list[Bar]] = {}
-    for bar in bars:
-        ending.setdefault(last if bar.end is None else bar.end, []).append(bar)
-    places = [0]
-    for event in range(1, last + 1):
-        needed = (places[bar.start] + width(_told(bar)) + 3 for bar in ending.get(event, ()))
-        places.append(max((places[-1] + 2, *needed)))
-    return places
-
-
-def _lane(
-    bars: Sequence[Bar], old: Sequence[Bar], places: Sequence[int], first: int
-) -> Iterator[tuple[str, str]]:
-    """From the event `first` on; what began before it has no beginning there."""
-    column = places[first]
-    if bars and all(bar.end is not None and bar.end <= first for bar in bars):
-        yield "…", "dim"  # an empty lane would say that nothing was done
-    for bar in bars:
-        end = places[-1] if bar.end is None else places[bar.end]
-        if end <= places[first]:
-            continue
-        start = max(places[bar.start], places[first])
-        began = "├" if bar.start >= first else "…"
-        room = end - start - 3
-        told = clip(_told(bar), room)
-        rest = "─" * (room - width(told))
-        yield " " * (start - column), ""
-        tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
-        yield f"{began} {told} {rest}{'┤' if bar.end is not None else '…'}", tag
-        column = end + 1
-
-
-def _told(bar: Bar) -> str:
-    """What is wrong has a sign, for those who see no colours."""
-    return f"✗ {bar.text}" if bar.mark == "bad" else bar.text
+def _urgency(column: Sequence[Cell]) -> tuple[bool, ...]:
+    tags = {tag for _, tag in column}
+    return "bad" in tags, NEW in plain(column), "warn" in tags

@@ -28,10 +28,11 @@ Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2
 
 from collections.abc import Iterable
 
+from dataclasses import replace
 from playground.protocol import Ask, Clash, Digest, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, digest, eventually, ever, pids
 from playground.protocol import registers, showpiece, stable, upon
-from playground.protocol.pictures import Table, picture
+from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 
 Clock = Map[Pid, int]  # the last write of each client
@@ -368,7 +369,6 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 regular = registers.regular.known_as("DY.S3")
 answered = registers.answered
-operations_over_time = registers.operations_over_time
 acknowledged = ever(Client, "acknowledged")
 
 
@@ -415,6 +415,20 @@ def converged(system: System) -> Verdict:
             if any(owner.store.get(key) != versions for owner in owners):
                 return False
     return not any(owner in nodes for node in nodes.values() for owner in node.hints)
+
+
+@picture(sees=[registers.operations])
+def operations_over_time(system: System) -> Timeline:
+    """What each client did, and when.  A read of siblings is what Dynamo intends: A | B."""
+    history = registers.history_of(system.told(registers.operations))
+    several = {op.invoked: op.result.values for op in history if isinstance(op.result, Siblings)}
+    shown = [
+        replace(op, result=" | ".join(map(str, several[op.invoked])))
+        if op.invoked in several
+        else op
+        for op in history
+    ]
+    return registers.timeline(shown, excused=several)
 
 
 @picture()

@@ -24,8 +24,9 @@ Source   Amir et al., "The Totem Single-Ring Ordering and Membership Protocol" (
 from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
-from playground.protocol import always, broadcast, pids, ranked, upon
+from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
+from playground.protocol.pictures import Network, picture, token_ring
 from protocols.broadcast._total_order import Item, Member, Place
 
 Hop = Annotated[int, ranked]
@@ -183,6 +184,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
 
 
+tokens = in_flight(Token)
+
+deliveries = broadcast.deliveries
 integrity = broadcast.integrity
 validity = broadcast.validity
 agreement = broadcast.agreement
@@ -198,3 +202,11 @@ def one_token(system: System) -> Verdict:
     """No two processes that are up hold the token of one view."""
     views = [p.view for p in system.up(Process) if p.number]
     return len(views) == len({*views})
+
+
+@picture(sees=[tokens])
+def token(system: System) -> Network:
+    """The newest ring, and where the token is."""
+    ring = max(system.all(Process), key=lambda p: p.view).members
+    holders = [p.pid for p in system.up(Process) if p.number]
+    return token_ring(system, ring, holders, system.in_flight(tokens))

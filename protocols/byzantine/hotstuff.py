@@ -31,7 +31,8 @@ from typing import Literal
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, Signed, System, Timer, Verdict, always, at_most_one_per, ever
 from playground.protocol import initially, outputs, pids, upon
-from playground.protocol.pictures import Table, grid, picture
+from playground.protocol.logs import by_slot
+from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import OBJECTS, Kind, Value, applied
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import Operation, Reply, Request, View, named
@@ -377,7 +378,7 @@ answered = pbft.answered
 
 @picture(sees=[executions])
 def order(system: System) -> Table:
-    """What each replica has executed, in order."""
-    cells = {(pid, str(e.n)): e.d for pid, e in system.seen(executions)}
-    numbers = sorted({n for _, n in cells}, key=int)
-    return grid("number", [r.pid for r in system.all(Orderer)], numbers, cells)
+    """What each replica has executed, in order; ✗ where replicas differ."""
+    done = sorted(system.seen(executions), key=repr)
+    logs = {r.pid: {e.n: e.d for pid, e in done if pid == r.pid} for r in system.all(Orderer)}
+    return of_nodes(system, by_slot(logs, {pid: max(log, default=0) for pid, log in logs.items()}))

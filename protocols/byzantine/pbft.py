@@ -36,7 +36,7 @@ from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nod
 from playground.protocol import Record, Role, Signed, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, digest, eventually, ever, initially, outputs, pids
 from playground.protocol import ranked, sent, services, upon
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
 
 View = Annotated[int, ranked]
@@ -601,8 +601,9 @@ def answered(system: System) -> Verdict:
 
 @picture(sees=[executions])
 def order(system: System) -> Table:
-    """What each replica has got for each number, and how far it is with that."""
-    done = {(r, e.n): e.d for r, e in system.seen(executions)}
+    """What each replica has got for each number, as ? proposed, prepared, ✓ executed, or ✗
+    executed differently elsewhere."""
+    done = {(r, e.n): e.d for r, e in sorted(system.seen(executions), key=repr)}
     cells: dict[tuple[Pid, str], Any] = {}
     for replica in system.all(Orderer):
         prepared = replica.prepared(replica.log)
@@ -610,6 +611,6 @@ def order(system: System) -> Table:
             cells[replica.pid, str(n)] = f"{p.d} {'prepared' if (p.v, n, p.d) in prepared else '?'}"
     for (pid, n), d in done.items():
         split = len({other for (_, m), other in done.items() if m == n}) > 1
-        cells[pid, str(n)] = Cell(f"{d} ✗ not the same", "bad") if split else f"{d} ✓"
+        cells[pid, str(n)] = Cell(f"{d} ✗", "bad") if split else f"{d} ✓"
     numbers = sorted({n for _, n in cells}, key=int)
-    return grid("number", [r.pid for r in system.all(Orderer)], numbers, cells)
+    return of_nodes(system, grid("number", [r.pid for r in system.all(Orderer)], numbers, cells))

@@ -19,10 +19,11 @@ Source   Guerraoui, "Revisiting the Relationship between Non-Blocking Atomic Com
          University).
 """
 
-from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Timer
+from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import commit, consensus, layer, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
+from playground.protocol.pictures import Table, picture
 
 
 # fmt: off
@@ -119,4 +120,11 @@ irrevocable = commit.irrevocable
 unanimity = commit.unanimity
 isolation = commit.isolation
 decided = commit.decided
-sites = commit.sites
+
+
+@picture(sees=commit.sites.sees)
+def sites(system: System) -> Table:
+    """Each site with its vote and its locks.  One in doubt waits for no site in particular."""
+    disks = {s.pid: "its vote" if s.vote else "" for s in system.all(Site)}
+    waits = {s.pid: ["consensus"] * (s.vote == "yes" and not s.decided) for s in system.all(Site)}
+    return commit.site_table(system, disks, waits)

@@ -364,16 +364,15 @@ def chosen(system: System) -> dict[Pid, set[Value]]:
     return found
 
 
-@picture(sees=[votes, commit.decisions])
+@picture(sees=[commit.votes, commit.decisions])
 def instances(system: System) -> Table:
     """What the acceptors accepted last for each participant, in which ballot, and the outcome."""
     cells: dict[tuple[Pid, str], object] = {}
     for a in system.all(Acceptor):
         for i, ((n, leader), value) in a.votes.items():
-            ballot = f" ({n}, {leader})" if leader else ""
+            ballot = f" ({n},{leader})" if leader else ""
             cells[i, a.pid] = Cell(f"{value}{ballot}", "good" if value == "prepared" else "bad")
-    for pid, done in system.seen(commit.decisions):
-        cells[pid, "outcome"] = Cell(done.outcome, "good" if done.outcome == "commit" else "bad")
+    cells |= {(pid, "outcome"): outcome for pid, outcome in commit.outcomes(system).items()}
     acceptors = [a.pid for a in system.all(Acceptor)]
     participants = [p.pid for p in system.all(Participant)]
     return grid("instance", participants, [*acceptors, "outcome"], cells)

@@ -22,10 +22,11 @@ Source   Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012
          (lecture, INF346, 2015).
 """
 
-from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, Timer
+from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import commit, consensus, layers, stable, upon
 from playground.protocol.commit import Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
+from playground.protocol.pictures import Table, picture
 
 OUTCOME = "outcome"  # the name of its record; a vote has that of its zone
 
@@ -129,4 +130,13 @@ irrevocable = commit.irrevocable
 unanimity = commit.unanimity
 isolation = commit.isolation
 decided = commit.decided
-sites = commit.sites
+
+
+@picture(sees=commit.sites.sees)
+def sites(system: System) -> Table:
+    """Each zone with the replicated record of its shard.  One in doubt waits for any majority."""
+    zones = system.all(Zone)
+    records = {name: value for z in zones for name, value in z.known.items()}
+    disks = {z.pid: records.get(z.pid, "") for z in zones}
+    waits = {z.pid: ["majority"] * (z.voted and OUTCOME not in z.known) for z in zones}
+    return commit.site_table(system, disks, waits)

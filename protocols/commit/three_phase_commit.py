@@ -32,6 +32,7 @@ from playground.protocol import upon
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome, Refuse
 from playground.protocol.commit import Voted
 from playground.protocol.model import TRUST, Assumption
+from playground.protocol.pictures import Table, picture
 
 Ballot = Literal["yes", "no"]
 State = Literal["q", "w", "p", "pa", "a", "c"]
@@ -391,3 +392,28 @@ def one_knows(system: System) -> Verdict:
     states = sorted(p.state for p in system.up(Participant))
     in_doubt = len(states) - 1
     return not system.up(Coordinator) and in_doubt > 0 and states == ["p", *"w" * in_doubt]
+
+
+ON_DISK = {"w": "wait", "p": "precommit", "pa": "preabort", "a": "abort", "c": "commit"}
+
+
+def awaited(site: Site, leaders: set[Pid]) -> set[Pid]:
+    """Whose message would let this site go on."""
+    if site.state == "q" or site.decided():
+        return set()
+    if site.away or site.leads == "asks":
+        return site.others()
+    if site.leads == "moves":
+        return {*site.participants} - site.acks
+    if isinstance(site, Coordinator):
+        return {*site.participants} - site.votes
+    return leaders or {*site.sites} - {*site.participants}
+
+
+@picture(sees=commit.sites.sees)
+def sites(system: System) -> Table:
+    """Each site with the state on its disk, its locks, and whom it waits for."""
+    leaders = {s.pid for s in system.up(Site) if s.leads}
+    disks = {s.pid: ON_DISK.get(s.state, "") for s in system.all(Site)}
+    waits = {s.pid: awaited(s, leaders) for s in system.all(Site)}
+    return commit.site_table(system, disks, waits)

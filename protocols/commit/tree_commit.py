@@ -19,9 +19,10 @@ Source   Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distrib
          Management System" (1986), without its presumptions.
 """
 
-from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Timer
-from playground.protocol import commit, pids, stable, upon
+from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, commit, pids
+from playground.protocol import stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
+from playground.protocol.pictures import Arrow, Network, network, picture
 
 
 # fmt: off
@@ -174,4 +175,16 @@ unanimity = commit.unanimity
 isolation = commit.isolation
 no_unilateral_abort = commit.no_unilateral_abort
 decided = commit.decided
-sites = commit.sites
+
+
+@picture(sees=[commit.votes, commit.decisions])
+def tree(system: System) -> Network:
+    """The tree of sites, and who waits for whom.  A site in doubt holds its locks."""
+    graph = {s.pid: (*s.below, s.above) if s.above else s.below for s in system.all(Site)}
+    waits = []
+    for s in system.up(Site):
+        if s.asked and s.vote is None:
+            waits += [Arrow(s.pid, pid, "waits") for pid in s.below if pid not in s.votes]
+        elif s.above and s.vote == "yes" and s.outcome is None:
+            waits.append(Arrow(s.pid, s.above, "waits", "warn"))
+    return network(system, graph, commit.outcomes(system), waits)

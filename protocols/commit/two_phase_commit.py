@@ -36,6 +36,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Sys
 from playground.protocol import Verdict, always, commit, pids, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Heuristic, LocalAbort, Lock
 from playground.protocol.commit import Outcome, PrepareNow, ReadOnly, Refuse, Voted
+from playground.protocol.pictures import Table, picture
 
 Presume = Literal["nothing", "abort", "commit"]
 Phase = Literal["idle", "waiting", "committed", "aborted", "forgotten"]
@@ -399,3 +400,16 @@ def commit_point(system: System) -> Verdict:
 
 
 decided = commit.decided
+
+
+@picture(sees=commit.sites.sees)
+def sites(system: System) -> Table:
+    """Each site with the last record of its log, its locks, and whom it waits for."""
+    participants, [c] = system.all(Participant), system.all(Coordinator)
+    disks = {p.pid: "".join(p.log[-1:]) for p in participants} | {c.pid: "".join(c.log[-1:])}
+    waits = {p.pid: {c.pid} if p.state == "prepared" else set() for p in participants}
+    if c.phase == "waiting":
+        waits[c.pid] = {*c.participants} - {*c.votes}
+    elif c.phase in ("committed", "aborted"):
+        waits[c.pid] = c.concerned() - c.acks
+    return commit.site_table(system, disks, waits)

@@ -29,8 +29,8 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, 
 from playground.protocol import System, Verdict, always, between, breaks, eventually, ever
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
 from playground.protocol import consensus
-from playground.protocol.consensus import Decided, Propose, Value
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.consensus import Decided, Propose, Value, ballot_table
+from playground.protocol.pictures import Cell, Table, picture
 
 Ballot = Annotated[int, ranked]
 Phase = OneOf["idle", "reading", "imposing"]
@@ -304,13 +304,12 @@ def chosen_stays(system: System) -> Verdict:
 @picture(sees=[gathered, aborted, imposed, accepted])
 def ballots(system: System) -> Table:
     """Each ballot, the value that it imposes, and what the processes made of it."""
-    cells: dict[tuple[Ballot, str], object] = {}
-    cells |= {(m.ballot, pid): "read" for pid, m in system.seen(gathered)}
-    cells |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
-    cells |= {(m.ballot, "value"): m.value for _, m in system.seen(imposed)}
-    cells |= {(b, pid): Cell("accepted", "good") for pid, (b, _) in system.seen(accepted) if b}
-    processes = [process.pid for process in system.all(Process)]
-    return grid("ballot", sorted({b for b, _ in cells}), ["value", *processes], cells)
+    read = [(m.ballot, pid) for pid, m in system.seen(gathered)]
+    answers: dict[tuple[Ballot, Pid], object] = dict.fromkeys(read, "read")
+    answers |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
+    values = [(m.ballot, m.value) for _, m in system.seen(imposed)]
+    votes = [(pid, vote) for pid, vote in system.seen(accepted) if vote[0]]
+    return ballot_table([p.pid for p in system.all(Process)], answers, read, values, votes)
 
 
 @showpiece(("p1", Propose("v1")), ("p2", Propose("v2")))

@@ -17,8 +17,10 @@ Source   Angluin, "Local and Global Properties in Networks of Processors" (1980)
 from typing import Annotated
 
 from playground.protocol import Ask, Choice, Message, Model, Nodes, Pid, System, Tick, Verdict
-from playground.protocol import between, election, eventually, measure, pids, ranked, upon
+from playground.protocol import between, election, eventually, in_flight, measure, pids, ranked
+from playground.protocol import upon
 from playground.protocol.election import Elected
+from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 
 Phase = Annotated[int, ranked]
 Lot = tuple[Phase, int]  # what was drawn in which phase; later phases are higher
@@ -106,6 +108,8 @@ def workload(nodes: Nodes) -> list[Ask]:
     return []
 
 
+claims = in_flight(Claim)
+
 one_leader = election.one_leader
 
 
@@ -128,3 +132,19 @@ def all_alike(before: System, after: System) -> Verdict:
     ticked = any(p.outbox for p in before.all(Process)) and not any(p.outbox for p in processes)
     states = {(p.leader is None, p.active, p.lot) for p in processes}
     return len(states) == 1 or not ticked or processes[0].coins
+
+
+@picture(sees=[claims])
+def round_the_ring(system: System) -> Network:
+    """What each process has drawn, and the claims that travel round the ring."""
+    processes = system.all(Process)
+    states: dict[Pid, str | Cell] = {p.pid: f"drew {p.lot[1]}" for p in processes if p.lot[0]}
+    states |= {p.pid: Cell("out", "dim") for p in processes if not p.active}
+    leads = Cell("leads", "good" if one_leader(system) else "bad")
+    states |= {p.pid: leads for p in processes if p.leader}
+    arrows = [
+        Arrow(src, dst, str(claim.lot[1]) if claim.alone else f"{claim.lot[1]} tied")
+        for src, dst, claim in system.in_flight(claims)
+    ]
+    phase = f"phase {max(1, *(p.lot[0] for p in processes))}"
+    return network(system, {p.pid: [p.next] for p in processes}, states, arrows, phase)

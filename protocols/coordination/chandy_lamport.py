@@ -23,11 +23,16 @@ Source   Chandy and Lamport, "Distributed Snapshots: Determining Global States o
          Systems" (1985).
 """
 
-from playground.protocol import Ask, Clash, Decision, Input, Layers, Map, Message, Model, Nodes, Pid
-from playground.protocol import Record, Role, System, Verdict, always, eventually, from_setup
-from playground.protocol import inputs, layer, outputs, pids, upon
+from collections.abc import Iterator
+from itertools import pairwise, permutations
+from math import inf
+
+from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map, Message, Model
+from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
+from playground.protocol import from_setup, inputs, layer, outputs, pids, upon
+from playground.protocol.diaries import diary
 from playground.protocol.model import TRUST
-from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.pictures import Bar, Cell, Timeline, periods, picture
 
 Sums = Map[Pid, int]
 
@@ -187,13 +192,78 @@ def finished(system: System) -> Verdict:
     return bool(started) and started <= complete(system).keys()
 
 
-@picture(sees=[recorded])
-def snapshots(system: System) -> Table:
-    """What each node has recorded of itself, and of the channels to it."""
-    rows = []
-    for pid, (snapshot, state) in sorted(system.seen(recorded), key=repr):
-        coming = ", ".join(f"{amount} from {src}" for src, amount in state.channels.items())
-        rows.append(
-            (snapshot, pid, state.balance, Cell(coming or "nothing", "" if coming else "dim"))
-        )
-    return Table(("begun by", "account", "balance", "on its way there"), rows)
+def ledger(account: Account, event: Event | None) -> tuple[Sums, Sums, frozenset[Pid]]:
+    return account.paid, account.got, frozenset(account.recordings)
+
+
+ledgers = diary(Account, ledger)
+
+
+@picture(sees=[ledgers, recorded])
+def the_cut(system: System) -> Timeline:
+    """Each account's bar ends where it recorded its balance: the cut of the newest snapshot.
+    Below are the transfers, from sending to arrival."""
+    cuts: dict[Pid, dict[Pid, int]] = {}
+    for at, (pid, (_, _, snapshots)) in enumerate(system.told(ledgers)):
+        for snapshot in sorted(snapshots):
+            cuts.setdefault(snapshot, {}).setdefault(pid, at)
+    newest, accounts = next(reversed(cuts), ""), system.all(Account)
+    cut = cuts.get(newest, {})
+    lanes = []
+    for a in accounts:
+        if state := a.recordings.get(newest):
+            lanes.append((a.pid, [Bar(0, cut.get(a.pid), f"records {state.balance}", "strong")]))
+        else:
+            lanes.append((a.pid, [Bar(0, None, f"has {a.balance}", "dim")]))
+    for src, dst in permutations([a.pid for a in accounts], 2):
+        if bars := [*transfers(system, src, dst, newest, cut)]:
+            lanes.append((f"{src}>{dst}", bars))
+    totals = "; ".join(total(system, snapshot) for snapshot in cuts)
+    return Timeline(lanes, Cell(totals, "strong" if conserved(system) else "bad"))
+
+
+def transfers(
+    system: System, src: Pid, dst: Pid, snapshot: Pid, cut: dict[Pid, int]
+) -> Iterator[Bar]:
+    """One that crosses the cut forwards is in the channel; none may cross it backwards."""
+    [state] = [a.recordings.get(snapshot) for a in system.all(Account) if a.pid == dst]
+    paid = 0
+    for start, end, amount in payments(system, src, dst):
+        paid += amount
+        sent, received = start < cut.get(src, inf), (end or inf) < cut.get(dst, inf)
+        if state and end == cut.get(dst):  # a transport hands over transfers and markers at once
+            received = paid <= state.got.get(src, 0)
+        if sent and not received and dst in cut:
+            yield Bar(start, end, f"{amount} crosses the cut", "warn")
+        elif received and not sent:
+            yield Bar(start, end, f"{amount} crosses it backwards", "bad")
+        else:
+            yield Bar(start, end, str(amount))
+
+
+def payments(system: System, src: Pid, dst: Pid) -> Iterator[tuple[int, int | None, int]]:
+    """When each amount left and arrived.  It may be overtaken, or arrive together with others."""
+    told = system.told(ledgers)
+    came = rises([(at, got.get(src, 0)) for at, _, (_, got, _) in periods(told, dst)])
+    went = rises([(at, paid.get(dst, 0)) for at, _, (paid, _, _) in periods(told, src)])
+    for start, amount in went.items():
+        possible = [at for at in came if at > start and came[at] >= amount]
+        exact = [at for at in possible if came[at] == amount]
+        later = [more for at, more in went.items() if at > start]
+        end = min(exact + [at for at in possible if came[at] not in later], default=None)
+        if end is not None:
+            came[end] -= amount
+        yield start, end, amount
+
+
+def rises(sums: list[tuple[int, int]]) -> dict[int, int]:
+    """Where a sum has grown, and by how much."""
+    return {at: new - old for (_, old), (at, new) in pairwise([(0, 0), *sums]) if new > old}
+
+
+def total(system: System, snapshot: Pid) -> str:
+    states = [a.recordings[snapshot] for a in system.all(Account) if snapshot in a.recordings]
+    held, moving = sum(s.balance for s in states), sum(sum(s.channels.values()) for s in states)
+    whole = len(states) == len(system.all(Account)) and not any(s.open for s in states)
+    found = f"{held} + {moving} in channels = {held + moving}"
+    return f"{snapshot}'s snapshot{'' if whole else ' so far'}: {found}"

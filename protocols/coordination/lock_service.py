@@ -33,7 +33,7 @@ from playground.protocol import upon
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import TRUST
-from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.pictures import Cell, Table, of_nodes, on_the_clock, own_clocks, picture
 from playground.protocol.roles import stack
 
 Session = tuple[Pid, Annotated[int, ranked]]  # a client, and which of its sessions
@@ -264,12 +264,13 @@ def views(system: System) -> Table:
     now = holders(system)
     rows: list[tuple[Pid, object]] = []
     for client in system.all(Client):
-        held = f"itself, with token {client.token}"
-        shared = Cell(f"{held} (!)", "bad") if len(now) > 1 else Cell(held, "good")
+        held = f"itself until {on_the_clock(client.expiry or Instant(0))}, token {client.token}"
+        shared = Cell(f"{held} ✗", "bad") if len(now) > 1 else Cell(held, "good")
         rows.append((client.pid, shared if client.pid in now else Cell("not itself", "dim")))
     nobody = Cell("nobody", "dim")
     rows += [(s.pid, s.holder[0] if s.holder else nobody) for s in system.all(Server)]
-    return Table(("node", "who holds the lock"), rows)
+    clocks = own_clocks(system, [client.pid for client in system.all(Client)])
+    return of_nodes(system, Table(("node", "who holds the lock"), rows, clocks))
 
 
 def holders(system: System) -> list[Pid]:

@@ -166,13 +166,18 @@ def caused(system: System) -> Verdict:
 
 @picture(sees=[events])
 def clocks(system: System) -> Table:
-    """Each event with its times, in the order of (time, process): one order for all."""
-    wall = system.all(Process)[0].wall
+    """Each event with its Lamport time and its vector V, in the order of (time, process)."""
+    wall, names = system.all(Process)[0].wall, [p.pid for p in system.all(Process)]
     rows = [
-        [f"{e.pid}.{e.number}", e.time, e.vector, *([e.wall] if wall else [])]
+        [
+            f"{e.pid}.{e.number}",
+            e.time,
+            *(e.vector.get(p, 0) for p in names),
+            *([e.wall] if wall else []),
+        ]
         for e in sorted((h.event for _, h in system.seen(events)), key=lambda e: (e.time, e.pid))
     ]
-    return Table(["event", "time", "vector", *(["wall"] if wall else [])], rows)
+    return Table(["event", "time", *(f"V[{p}]" for p in names), *(["wall"] if wall else [])], rows)
 
 
 @showpiece(("p1", Act()), ("p2", Act()), ("p2", Tell("p3")), sees=[events])

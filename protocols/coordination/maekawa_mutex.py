@@ -19,9 +19,11 @@ Source   Maekawa, "A √N Algorithm for Mutual Exclusion in Decentralized System
 
 from typing import Annotated
 
-from playground.protocol import Ask, Message, Model, Nodes, Pid, System, Verdict
-from playground.protocol import exclusion, pids, ranked, showpiece, upon
+from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict, exclusion
+from playground.protocol import pids, ranked, showpiece, upon
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
+from playground.protocol.graphs import way
+from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
 
 Time = Annotated[int, ranked]
 Wish = tuple[Time, Pid]  # a request; the older one comes first
@@ -147,6 +149,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 mutual_exclusion = exclusion.mutual_exclusion
 served = exclusion.served
+visits_over_time = exclusion.visits_over_time
 
 
 @showpiece(("p1", Enter()), ("p2", Enter()), ("p3", Enter()))
@@ -154,3 +157,18 @@ def standstill(system: System) -> Verdict:
     """Three processes want to enter, and each member votes for another one of them."""
     chosen = {p.chosen[1] for p in system.up(Process) if p.chosen}
     return len(chosen) == 3 and all(p.phase == "waiting" for p in system.up(Process))
+
+
+@picture()
+def who_waits_for_whom(system: System) -> Network:
+    """An arrow leads from a process to the one that has a vote it needs."""
+    processes = system.all(Process)
+    waits = [(w, p.chosen[1], p.pid) for p in processes if p.chosen for _, w in sorted(p.waiting)]
+    graph = Map((p.pid, tuple(b for a, b, _ in waits if a == p.pid)) for p in processes)
+    circular: Mark = "warn" if processes[0].yields else "bad"
+    arrows = [
+        Arrow(a, b, f"{voter}'s vote", circular if way(graph, b, a) else "")
+        for a, b, voter in waits
+    ]
+    inside = {p.pid: Cell("inside", "good") for p in processes if p.phase == "inside"}
+    return network(system, {}, inside, arrows)

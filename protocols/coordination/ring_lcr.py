@@ -15,8 +15,10 @@ Source   Le Lann (1977); Chang and Roberts, "An Improved Algorithm for Decentral
          in Circular Configurations of Processes" (1979).
 """
 
-from playground.protocol import Ask, Message, Model, Nodes, Pid, election, pids, upon
+from playground.protocol import Ask, Message, Model, Nodes, Pid, System, election, in_flight, pids
+from playground.protocol import upon
 from playground.protocol.election import Elect, Elected
+from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 
 Number = int
 
@@ -90,6 +92,24 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [("p1", Elect())]
 
 
+bids = in_flight(Election)
+news = in_flight(Leader)
+
 one_leader = election.one_leader
 agreement = election.agreement
 elected = election.elected
+
+
+@picture(sees=[bids, news])
+def round_the_ring(system: System) -> Network:
+    """Each process with its number, and the numbers that travel round the ring."""
+    processes = system.all(Process)
+    states: dict[Pid, str | Cell] = {}
+    for p in processes:
+        if p.leader == p.pid:
+            states[p.pid] = Cell(f"({p.number}) leads", "good" if one_leader(system) else "bad")
+        else:
+            states[p.pid] = f"({p.number}) follows {p.leader}" if p.leader else f"({p.number})"
+    arrows = [Arrow(src, dst, str(m.number)) for src, dst, m in system.in_flight(bids)]
+    arrows += [Arrow(src, dst, f"{m.pid} leads") for src, dst, m in system.in_flight(news)]
+    return network(system, {p.pid: [p.next] for p in processes}, states, arrows)

@@ -23,9 +23,10 @@ Source   Le Lann, "Distributed Systems - Towards a Formal Approach" (1977).
 from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
-from playground.protocol import always, exclusion, initially, pids, ranked, upon
+from playground.protocol import always, exclusion, in_flight, initially, pids, ranked, upon
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.membership import NewView
+from playground.protocol.pictures import Network, picture, token_ring
 
 Ring = tuple[Pid, ...]  # the shorter, the newer
 Hop = Annotated[int, ranked]
@@ -143,6 +144,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Enter(), Leave()) for node in nodes[:2]]
 
 
+tokens = in_flight(Token)
+
+visits_over_time = exclusion.visits_over_time
 mutual_exclusion = exclusion.mutual_exclusion
 served = exclusion.served
 
@@ -151,3 +155,11 @@ served = exclusion.served
 def one_token(system: System) -> Verdict:
     """No two processes that are up hold the token."""
     return sum(process.holds for process in system.up(Process)) <= 1
+
+
+@picture(sees=[tokens])
+def token(system: System) -> Network:
+    """The newest ring, and where the token is."""
+    ring = min((p.ring for p in system.all(Process)), key=len)
+    holders = [p.pid for p in system.up(Process) if p.holds]
+    return token_ring(system, ring, holders, system.in_flight(tokens))

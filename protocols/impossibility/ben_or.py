@@ -29,10 +29,11 @@ Source   Ben-Or, "Another Advantage of Free Choice" (1983); Fischer, Lynch and P
 
 from typing import Annotated, Literal
 
-from playground.protocol import Ask, Choice, Map, Message, Model, Nodes, Pid, Role, System, Verdict
-from playground.protocol import always, at_most_one_per, consensus, majority, measure, pids, ranked
-from playground.protocol import sent, showpiece, upon
+from playground.protocol import Ask, Choice, Event, Map, Message, Model, Nodes, Pid, Role, System
+from playground.protocol import Verdict, always, at_most_one_per, consensus, majority, measure
+from playground.protocol import pids, ranked, sent, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
+from playground.protocol.diaries import diary
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 Round = Annotated[int, ranked]
@@ -179,19 +180,30 @@ def rounds(system: System) -> int | None:
     return max((p.r - 1 for p in system.all(Process) if p.pid in told), default=None)
 
 
-@picture(sees=[reported, proposed, decisions])
-def values(system: System) -> Table:
-    """What each process reported and proposed in each round, and decided at its end."""
-    cells: dict[tuple[Round, Pid], object] = {}
-    cells |= {(m.r, pid): m.value for pid, m in system.seen(reported)}
-    for pid, (r, value) in system.seen(proposed):
-        cells[r, pid] = f"{cells[r, pid]}, proposes {'nothing' if value is None else value}"
-    told = {pid: decided.value for pid, decided in system.seen(decisions)}
+def toss_of(process: Process, event: Event | None) -> tuple[Round, Value] | None:
+    """A coin ends the round before the one that its value begins."""
+    return (process.r - 1, event.value) if isinstance(event, Coin) else None
+
+
+tosses = diary(Process, toss_of)
+
+
+@picture(sees=[reported, proposed, tosses, decisions])
+def rounds_and_coins(system: System) -> Table:
+    """What each process reported and proposed in each round, and how that round ended for it."""
+    said = {(m.r, pid): str(m.value) for pid, m in sorted(system.seen(reported), key=repr)}
+    for pid, (r, value) in sorted(system.seen(proposed), key=repr):
+        said[r, pid] = f"{said.get((r, pid), '')}, {'?' if value is None else value}"
+    cells: dict[tuple[Round, Pid], object] = {**said}
+    for pid, (r, value) in system.told(tosses):
+        cells[r, pid] = Cell(f"{said.get((r, pid), '')} coin {value}", "warn")
+    told = {pid: decided.value for pid, decided in sorted(system.seen(decisions), key=repr)}
     for p in system.all(Process):
-        if p.pid in told and (p.r - 1, p.pid) in cells:
-            cells[p.r - 1, p.pid] = Cell(f"{cells[p.r - 1, p.pid]}, decides {told[p.pid]}", "good")
+        if p.pid in told and (p.r - 1, p.pid) in said:
+            cells[p.r - 1, p.pid] = Cell(f"{said[p.r - 1, p.pid]} decides {told[p.pid]}", "good")
+    legend = Cell("report, proposal (? for none), coin or decision", "dim")
     rounds = sorted({r for r, _ in cells})
-    return grid("round", rounds, [p.pid for p in system.all(Process)], cells)
+    return grid("round", rounds, [p.pid for p in system.all(Process)], cells, legend)
 
 
 @showpiece()

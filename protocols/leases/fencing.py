@@ -26,14 +26,25 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
          sequencers contain such a number, the lock generation.
 """
 
+from collections.abc import Iterator
 from fractions import Fraction
 from typing import Annotated, Literal
 
-from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment, Nodes
-from playground.protocol import Output, Pid, Role, System, Timer, Verdict, always, between
-from playground.protocol import eventually, outputs, pids, ranked, registers, sent, showpiece
-from playground.protocol import stable, upon
+from playground.protocol import Ask, Clash, Crashed, Deadline, Event, Instant, Map, Message, Model
+from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer, Verdict, always
+from playground.protocol import between, eventually, outputs, pids, ranked, registers, sent
+from playground.protocol import showpiece, stable, upon
+from playground.protocol.diaries import diary
 from playground.protocol.model import TRUST, Link
+from playground.protocol.pictures import (
+    Bar,
+    Cell,
+    Timeline,
+    on_the_clock,
+    own_clocks,
+    periods,
+    picture,
+)
 from playground.protocol.registers import Read, Returned, Value
 
 Epoch = Annotated[int, ranked]  # numbers the grants: the token that fences
@@ -397,3 +408,61 @@ def fenced(system: System) -> Verdict:
     """A write comes too late: another client has got the lease and written in the meantime, so the
     storage refuses it."""
     return bool(system.seen(refusals))
+
+
+def deed(node: Role, event: Event | None) -> tuple[Epoch, str] | None:
+    """The lease that a client believes it has, or what the storage did with a request."""
+    if isinstance(node, Client):
+        if node.expiry is None or node.asked or isinstance(event, Crashed):
+            return 0, ""
+        return node.epoch, f"until {on_the_clock(node.expiry)}"
+    if isinstance(node, Storage) and isinstance(event, Write):
+        taken = (node.epoch, node.value) == (event.epoch, event.value)
+        return event.epoch, str(event.value) if taken else f"{event.value} {KEPT_OUT}"
+    if isinstance(node, Storage) and isinstance(event, Fetch) and event.epoch >= node.epoch:
+        return event.epoch, "read"
+    return None
+
+
+KEPT_OUT = "kept out"
+deeds = diary(Role, deed)
+
+
+@picture(sees=[deeds, registers.operations])
+def owners_and_writes(system: System) -> Timeline:
+    """Each client's lease by its own clock, and what reached the storage."""
+    clients = [client.pid for client in system.all(Client)]
+    lanes = [(c.pid, [*leases(system, c)]) for c in system.all(Client)]
+    lanes += [(s.pid, [*accesses(system, s)]) for s in system.all(Storage)]
+    stale = registers.operations_over_time.draw(system).note
+    return Timeline(lanes, stale if isinstance(stale, Cell) else own_clocks(system, clients))
+
+
+def leases(system: System, client: Client) -> Iterator[Bar]:
+    """A lease ends when a newer one is known, but its client may sleep through that."""
+    told = system.told(deeds)
+    over = client.expiry is not None and system.local_time(client.pid) >= client.expiry
+    for start, end, (epoch, until) in periods(told, client.pid):
+        if not until:
+            continue
+        newer = (at for at, (_, (other, _)) in enumerate(told[start:end], start) if other > epoch)
+        text = f"epoch {epoch} {until}"
+        if (lost := next(newer, None)) is not None:
+            yield from (Bar(start, lost, text), Bar(lost, end, "has not noticed", "dim"))
+        elif end is None and over:
+            yield Bar(start, end, f"{text}, expired", "dim")
+        else:
+            yield Bar(start, end, text)
+
+
+def accesses(system: System, storage: Storage) -> Iterator[Bar]:
+    """One of an older epoch than any before it is late."""
+    newest = 0
+    for at, _, (epoch, what) in periods(system.told(deeds), storage.pid):
+        if what.endswith(KEPT_OUT):
+            yield Bar(at, at, what, "good")
+        elif epoch < newest:
+            yield Bar(at, at, f"{what}, late", "bad")
+        else:
+            newest = epoch
+            yield Bar(at, at, what)

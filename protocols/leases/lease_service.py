@@ -23,12 +23,13 @@ Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failur
 from fractions import Fraction
 from typing import Annotated
 
-from playground.protocol import Ask, Clash, Deadline, Decision, Input, Instant, Message, Model
-from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer, Verdict
-from playground.protocol import always, between, eventually, outputs, pids, ranked, showpiece, trace
-from playground.protocol import stable, upon
+from playground.protocol import Ask, Clash, Crashed, Deadline, Decision, Event, Input, Instant
+from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Role, System, Timer
+from playground.protocol import Verdict, always, between, eventually, outputs, pids, ranked
+from playground.protocol import showpiece, stable, upon
+from playground.protocol.diaries import diary
 from playground.protocol.model import TRUST, Assumption, Link
-from playground.protocol.pictures import Bar, Timeline, picture
+from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 
 Epoch = Annotated[int, ranked]  # numbers the grants, and so tells apart what their holders do
 Nonce = tuple[int, Annotated[int, ranked]]  # numbers the requests of a node, over all its lives
@@ -247,7 +248,6 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 
 acquisitions = outputs(Acquired)
-ownership = trace(Acquired, Lost)
 
 CLOCKS: set[Assumption] = {*TRUST, "drift"}
 
@@ -277,24 +277,35 @@ def served(system: System) -> Verdict:
     return all(holder.pid in had for holder in system.up(Holder) if holder.wanted)
 
 
-@picture(sees=[ownership])
+def belief(node: Role, event: Event | None) -> tuple[str, Instant | None]:
+    """What a node believes about the lease, and until when by its own clock."""
+    if isinstance(event, Crashed) or not isinstance(node, Holder | Grantor) or node.expiry is None:
+        return "", None
+    if isinstance(node, Holder):
+        return "owns", node.expiry
+    return f"{node.holder}'s" if node.holder else "waits", node.expiry
+
+
+beliefs = diary(Role, belief)
+
+
+@picture(sees=[beliefs])
 def owners_over_time(system: System) -> Timeline:
-    """Who owned the lease, and when; marked is who shares it."""
-    bars: dict[Pid, list[Bar]] = {holder.pid: [] for holder in system.all(Holder)}
-    owned: dict[Pid, tuple[int, str]] = {}
-    for at, (pid, event) in enumerate(system.told(ownership)):
-        if isinstance(event, Acquired):
-            owned[pid] = at, f"epoch {event.epoch}"
-        elif pid in owned:
-            start, epoch = owned.pop(pid)
-            bars[pid].append(Bar(start, at, epoch))
-    now = _owners(system)
-    for pid, (start, epoch) in owned.items():
-        if pid in now:
-            bars[pid].append(Bar(start, None, epoch, "good" if len(now) == 1 else "bad"))
-        else:
-            bars[pid].append(Bar(start, None, f"{epoch}, expired", "dim"))
-    return Timeline([*bars.items()])
+    """Whose lease it is and until when, as each node believes by its own clock."""
+    owners = _owners(system)
+    lanes: dict[Pid, list[Bar]] = {node.pid: [] for node in system.all(Role)}
+    for pid, bars in lanes.items():
+        for start, end, (what, expiry) in periods(system.told(beliefs), pid):
+            if expiry is None:
+                continue
+            text = f"{what} until {on_the_clock(expiry)}"
+            if end is None and pid in owners:
+                bars.append(Bar(start, end, text, "good" if len(owners) == 1 else "bad"))
+            elif end is None and system.local_time(pid) >= expiry:
+                bars.append(Bar(start, end, f"{text}, expired", "dim"))
+            else:
+                bars.append(Bar(start, end, text))
+    return Timeline([*lanes.items()], own_clocks(system, lanes))
 
 
 @showpiece(("h1", Acquire()), ("h2", Acquire()), sees=[acquisitions])

@@ -26,6 +26,7 @@ from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Mess
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
+from playground.protocol.pictures import Table, lease_table, picture
 from protocols.replication import multi_paxos
 from protocols.replication.multi_paxos import Abort, Ballot, Read
 
@@ -140,3 +141,10 @@ def one_master(system: System) -> Verdict:
     """At most one server owns the lease at any time."""
     owners = [s.pid for s in system.up(Server) if s.owns_at(system.local_time(s.pid))]
     return len(owners) <= 1 or Clash(f"{' and '.join(owners)} both own the master lease")
+
+
+@picture()
+def lease(system: System) -> Table:
+    """Who believes that it has the lease, by its own clock."""
+    owners = [s.pid for s in system.up(Server) if s.owns_at(system.local_time(s.pid))]
+    return lease_table(system, [s.pid for s in system.all(Server)], owners)

@@ -310,14 +310,16 @@ no_gaps = logs.no_gaps
 committed = logs.progress(Server)
 
 
-@picture()
+@picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """What each server has accepted, slot by slot.  What it does not know to be decided has a
-    question mark."""
+    """The log of each server: ✓ committed, ? open, with the ballot that it accepted."""
     servers = system.all(Server)
-    accepted = {s.pid: {i: command for i, (_, command) in s.votes.items()} for s in servers}
-    known = {s.pid: accepted[s.pid] | dict(s.log) for s in servers}
-    return logs.by_slot(known, {s.pid: s.done for s in servers})
+    known = {
+        s.pid: {i: f"{logs.said(c)} ({n},{by})" for i, ((n, by), c) in s.votes.items()} | {**s.log}
+        for s in servers
+    }
+    table = logs.by_slot(known, {s.pid: s.done for s in servers})
+    return logs.of_servers(system, table, [s.pid for s in servers if s.phase == "leading"])
 
 
 def chosen(system: System) -> dict[Slot, set[Command]]:

@@ -526,15 +526,15 @@ def committed(system: System) -> Verdict:
     return done and len({server.log for server in up}) == 1
 
 
-@picture()
+@picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each server, with terms.  What it does not know to be committed has a question
-    mark."""
+    """The log of each server, with terms: ✓ committed, ? not known to be."""
     servers = system.all(Server)
     entries = {
-        s.pid: Map((i, f"{t}: {logs.said(c)}") for i, (t, c) in s.log.items()) for s in servers
+        s.pid: Map((i, f"{logs.said(c)} (t{t})") for i, (t, c) in s.log.items()) for s in servers
     }
-    return logs.by_slot(entries, {s.pid: s.commit_index for s in servers})
+    table = logs.by_slot(entries, {s.pid: s.commit_index for s in servers})
+    return logs.of_servers(system, table, [s.pid for s in servers if s.state == "leader"])
 
 
 @showpiece(timers=2)

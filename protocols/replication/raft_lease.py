@@ -25,6 +25,7 @@ from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Mod
 from playground.protocol import Nodes, Pid, System, Verdict, always, logs, pids, upon
 from playground.protocol.logs import Confirm, Confirmed, Slot, Submit
 from playground.protocol.model import TRUST
+from playground.protocol.pictures import Table, lease_table, picture
 from protocols.replication import raft
 from protocols.replication.raft import Careful, ElectionTimeout, RequestVote, Term, TimeoutNow
 from protocols.replication.raft import Transfer
@@ -164,3 +165,10 @@ def one_leader_with_a_lease(system: System) -> Verdict:
         if old.term < new.term and old.has_lease_at(system.local_time(old.pid)):
             return Clash(f"{old.pid} has a lease, and {new.pid} leads in term {new.term}")
     return True
+
+
+@picture()
+def lease(system: System) -> Table:
+    """Who believes that it has the lease, by its own clock."""
+    owners = [s.pid for s in system.up(Server) if s.has_lease_at(system.local_time(s.pid))]
+    return lease_table(system, [s.pid for s in system.all(Server)], owners)

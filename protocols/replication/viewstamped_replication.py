@@ -319,11 +319,12 @@ def nothing_lost(system: System) -> Verdict:
     return True
 
 
-@picture()
+@picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each replica.  What it does not know to be committed has a question mark."""
+    """The log of each replica: ✓ committed, ? not known to be."""
     replicas = system.all(Replica)
-    return logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.commit for r in replicas})
+    table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.commit for r in replicas})
+    return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
 
 
 @showpiece(timers=1)

@@ -24,13 +24,14 @@ Source   Dally and Seitz, "Deadlock-free message routing in multiprocessor inter
          (1987); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
+from collections.abc import Sequence
 from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, in_flight, pids, showpiece, transports, upon
-from playground.protocol.graphs import Edge, cycle, hypercube, ring
+from playground.protocol.graphs import Edge, Graph, cycle, hypercube, ring
 from playground.protocol.model import TRUST
-from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
 from playground.protocol.transports import Arrived, Transmit
 
 Rule = Literal["ring", "dateline", "e_cube", "any_order"]
@@ -94,11 +95,15 @@ def setup(rule: Rule = "dateline", n: int = 4, room: int = 1) -> Nodes:
     return [Router(pid, rule, room, pids("p", n)) for pid in pids("p", n)]
 
 
+def graph_of(rule: Rule, p: Sequence[Pid]) -> Graph:
+    return ring(p, both_ways=False) if rule in ("ring", "dateline") else hypercube(p)
+
+
 def model(nodes: Nodes) -> Model:
     """Links with little room, in a ring or a hypercube."""
     p = [node.pid for node in nodes]
     [(rule, room)] = {(node.rule, node.room) for node in nodes if isinstance(node, Router)}
-    graph = ring(p, both_ways=False) if rule in ("ring", "dateline") else hypercube(p)
+    graph = graph_of(rule, p)
     gives_up = ("no_deadlock", "delivered") if rule in ("ring", "any_order") else ()
     if rule == "dateline":  # in one queue for both lanes, a packet would wait for the other lane
         unordered = ("in_order",) if room > 1 else ()
@@ -149,17 +154,23 @@ def no_deadlock(system: System) -> Verdict:
     return not circle or Clash(" waits for ".join([*circle, circle[0]]))
 
 
-@picture(sees=[packets])
-def links(system: System) -> Table:
-    """What each link holds, and which one it waits for.  Those that wait in a circle are marked."""
-    waits = waiting(system)
+@picture(sees=[packets, transports.handed])
+def buffers(system: System) -> Network:
+    """The buffer of each link, with the destination of each packet; _ is a free place."""
+    router, waits = system.all(Router)[0], waiting(system)
     circle = cycle(waits)
-    rows = []
-    for lane, queue in sorted(queues(system).items(), key=lambda held: held[0][0]):
-        src, dst = waits[lane][0] if lane in waits else ("", "")
-        wanted = Cell(f"{src}>{dst}" if src else "", "bad" if lane in circle else "")
-        rows.append([">".join(lane[0]), ", ".join(str(packet.body) for packet in queue), wanted])
-    return Table(["link", "holds", "waits for"], rows)
+    arrows = []
+    for lane, queue in queues(system).items():
+        places = [transports.addressed(p.body, p.to) for p in queue]
+        held = ", ".join(places + ["_"] * min(router.room - len(queue), 3))
+        text = f"lane 2 [{held}]" if lane[1] is Crossed else f"[{held}]"
+        mark: Mark = "bad" if lane in circle else "warn" if lane in waits else ""
+        arrows.append(Arrow(*lane[0], text, mark))
+    jams = ", ".join(f"{'>'.join(a)} waits for {'>'.join(b)}" for (a, _), (b, _) in waits.items())
+    chain = ", ".join(">".join(edge) for edge, _ in circle)
+    note = Cell(f"each waits for the next: {chain}", "bad") if circle else jams
+    graph = graph_of(router.rule, router.all)
+    return network(system, graph, transports.received(system), arrows, note)
 
 
 @showpiece(sees=[packets])

@@ -31,6 +31,7 @@ from playground.protocol import Verdict, always, in_flight, measure, pids, trans
 from playground.protocol.graphs import Edge, Graph, complete, hypercube, line, mesh, ring, star
 from playground.protocol.graphs import tree, way, without
 from playground.protocol.model import TRUST
+from playground.protocol.pictures import Arrow, Network, network, picture
 from playground.protocol.transports import Arrived, Transmit, handed
 
 Shape = Literal["complete", "star", "ring", "one_way", "line", "mesh", "torus", "tree", "hypercube"]
@@ -128,7 +129,6 @@ def workload(nodes: Nodes) -> list[Ask]:
 packets = in_flight(Packet)
 genuine = transports.genuine.known_as(needs=TRUST | {"no duplication"})
 delivered = transports.delivered
-traffic = transports.traffic
 
 
 @always(sees=[packets])
@@ -163,3 +163,15 @@ def store_and_forward(system: System) -> list[int]:
 def cut_through(system: System) -> list[int]:
     """The latency of each packet, if every node sends on at once what it has."""
     return [h + FLITS - 1 for h in hops(system)]
+
+
+@picture(sees=[packets, handed])
+def links(system: System) -> Network:
+    """The packets on each link, and the links that some node knows to be broken."""
+    routers = system.all(Router)
+    graph = routers[0].graph
+    broken = sorted({(a, b) for r in routers for a, b in r.broken if b in graph.get(a, ())})
+    arrows = [Arrow(*edge, "broken", "dim") for edge in broken]
+    for src, dst, packet in system.in_flight(packets):
+        arrows.append(Arrow(src, dst, f"[{transports.addressed(packet.body, packet.to)}]"))
+    return network(system, graph, transports.received(system), arrows)

@@ -122,3 +122,4 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 agreement, validity = byzantine.among(Commander, Lieutenant)
 decided = byzantine.decided
+orders = byzantine.orders

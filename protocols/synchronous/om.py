@@ -31,10 +31,10 @@ Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); Pe
 from itertools import permutations
 from typing import get_args
 
-from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Tick, Verdict
+from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, picture
 
 Path = tuple[Pid, ...]  # by whom an order came: from the commander to who tells it
 
@@ -161,23 +161,25 @@ decided = byzantine.decided
 
 @picture()
 def who_told_whom(system: System) -> Table:
-    """What each loyal lieutenant heard from the commander, and from the others about that.  Who
-    told different orders is a traitor."""
-    lieutenants = system.correct(Lieutenant)
-    heard = {(l.pid, path): value for l in lieutenants for path, value in l.heard.items()}
-    told: dict[Path, set[Value]] = {}
-    for (_, path), value in heard.items():
-        told.setdefault(path, set()).add(value)
-    first = sorted(path for path in told if len(path) < 3)  # nobody would read more
-    cells: dict[tuple[str, Pid], Cell | str] = {
-        (f"{path[-1]} told", pid): Cell(value, "bad") if len(told[path]) > 1 else value
-        for (pid, path), value in heard.items()
-        if path in first
-    }
-    tellers = [f"{path[-1]} told" for path in first]
-    traitors = [l.pid for l in system.all(Lieutenant) if l not in lieutenants]
-    cells |= {(teller, pid): "traitor" for teller in tellers for pid in traitors}
-    return grid("", tellers, [l.pid for l in system.all(Lieutenant)], cells)
+    """What each loyal lieutenant heard from the commander, and from the others about that.  A
+    report that contradicts the order is framed.  ☠ marks a traitor, unknown to the others."""
+    commander, *lieutenants = generals = system.all(Lieutenant)[0].generals
+    traitors = {*generals} - {general.pid for general in system.correct(Role)}
+    cells: dict[tuple[Pid, Pid], object] = {}
+    for l in system.correct(Lieutenant):
+        for path, value in l.heard.items():
+            if len(path) < 3:  # nobody would read more
+                word = value if len(generals) < 5 else value[0]
+                same = value == l.heard.get((commander,))
+                cells[l.pid, path[-1]] = word if same else Cell(f"[{word}]", "warn")
+        cells[l.pid, "decides"] = l.decision or ""
+    columns = [*generals, "decides"]
+    head = ["from", *(f"{g} ☠" if g in traitors else g for g in columns)]
+    loyal = [pid for pid in lieutenants if pid not in traitors]
+    rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
+    framed = any(isinstance(cell, Cell) for cell in cells.values())
+    note = f"[ ]: {commander} or the sender lies" if framed else ""
+    return Table(head, rows, note, extras=["decides"])
 
 
 @showpiece(first=["corrupt c two_faced"])

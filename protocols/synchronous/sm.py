@@ -215,14 +215,16 @@ decided = byzantine.decided
 
 @picture()
 def signed_orders(system: System) -> Table:
-    """The orders that each lieutenant holds with the commander's signature.  Two are one too
-    many."""
+    """The orders that each loyal lieutenant holds with the commander's signature."""
+    loyal = system.correct(Lieutenant)
     cells = {
-        (value, l.pid): Cell("held", "good" if len(l.V) == 1 else "bad")
-        for l in system.all(Lieutenant)
+        (value, l.pid): Cell("held", "good" if len(l.V) == 1 else "warn")
+        for l in loyal
         for value in l.V
     }
-    return grid("signed order", get_args(Value), [l.pid for l in system.all(Lieutenant)], cells)
+    proof = Cell("the commander has signed both orders", "warn")
+    note = proof if any(len(l.V) > 1 for l in loyal) else ""
+    return grid("signed order", get_args(Value), [l.pid for l in loyal], cells, note)
 
 
 @showpiece(first=["corrupt c two_faced"])

@@ -338,4 +338,5 @@ def test_no_army_without_a_lieutenant(sizes: dict[str, int]) -> None:
 def test_the_picture_blames_nobody_for_what_a_traitor_claims_to_have_heard():
     run = played("synchronous/om", "corrupt l3 turncoat", "ask c Command value=ATTACK", "finish")
     picture = run.protocol.pictures[0].draw(run.world)
-    assert list(picture.rows[0]) == ["c told", "ATTACK", "ATTACK", "traitor"]
+    assert [row[:2] for row in picture.rows] == [["to l1", "ATTACK"], ["to l2", "ATTACK"]]
+    assert "l3 ☠" in picture.head

@@ -81,6 +81,6 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
 async def test_while_the_verdicts_are_alike_the_pictures_show_the_difference() -> None:
     async with starting(Playground(lanes=SideBySide(find("three_generals"))), (100, 30)) as d:
         await d.press("L", "space", "space")
-        assert d.text().count("c told") == 2
+        assert d.text().count("to l1") == 2
         await d.press("M")
-        assert "c told" not in d.text() and "agreement" in d.text()
+        assert "to l1" not in d.text() and "agreement" in d.text()

@@ -52,7 +52,7 @@ async def test_a_full_link_leaves_room_for_the_message_and_a_long_reason_is_whol
         assert "p1 > p2" in d.text() and "p2>p3 full" in d.text()
         assert d.session.state.broken[0].why in " ".join(d.text().split())
         await d.press("L")
-        assert "holds" in d.text() and "p1 router" not in d.text()  # the picture, no empty panes
+        assert "[a to p3]" in d.text() and "p1 router" not in d.text()  # no empty panes
 
 
 @on_screen
@@ -65,9 +65,9 @@ async def test_empty_variables_make_room_for_new_signatures() -> None:
 @on_screen
 async def test_a_long_log_shows_its_end_and_says_that_there_is_more() -> None:
     async with playing("replication/mp_holes", until=3) as d:
-        assert "c17 ?" in d.text() and "c1 ?" not in d.text() and "5 shows all" in d.text()
+        assert "c17 (" in d.text() and "c1 (" not in d.text() and "5 shows all" in d.text()
         await d.press("5")
-        assert "c1 ?" in d.text()
+        assert "c1 (" in d.text()
 
 
 @on_screen

@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
-from playground.catalog import protocol_index
+from playground.catalog import protocol_index, scenario, scenarios
 from playground.formats.drawing import as_svg, as_text
 from playground.protocol.pictures import Bar, Cell, Table, Timeline
+from playground.scripts.playback import Playback
 from playground.scripts.simulate import workload
 from playground.session.session import Session
 from playground.text.styled_text import length, plain
-from playground.views.pictures import drawn, picture_lines
+from playground.views.picture_export import as_json, captioned
+from playground.views.pictures import drawings, drawn, fitted, stacked
 from tests.helpers import played, session
 
 NOTHING = Timeline([])
 
 
 def rows(run: Session, columns: int = 80) -> list[str]:
-    return [plain(row).rstrip() for row in picture_lines(run, run.state, columns)]
+    return [plain(row).rstrip() for row in stacked(drawings(run, run.state, run.state), columns)]
 
 
 def test_paxos_is_ballots_against_acceptors() -> None:
@@ -26,9 +30,9 @@ def test_paxos_is_ballots_against_acceptors() -> None:
     run.say("deliver Prepare p2>a1")
     run.say("deliver Accept p1>a1,a2")
     assert rows(run) == [
-        "ballot  value  a1        a2        a3",
-        "(1,p1)  A      refused   accepted  promised",
-        "(1,p2)         promised",
+        "ballot  value  a1        a2        a3        quorum",
+        "(1,p1)  A      refused   accepted  promised  3/3 leads",
+        "(1,p2)         promised                      1/3",
     ]
 
 
@@ -50,15 +54,78 @@ def test_a_register_is_operations_over_time_and_shows_what_clashes() -> None:
     assert "├ read → B ┤ ├ ✗ read → A ┤" in rows(run)[1]
 
 
-def test_generals_are_who_told_whom() -> None:
-    run = played("synchronous/om", "corrupt c two_faced", "tick", "deliver *", "tick", "deliver *")
-    [head, commander, *lieutenants] = rows(run)
-    assert head.split() == ["l1", "l2", "l3"] and len({*commander.split()[2:]}) == 2
-    assert [row.split()[:2] for row in lieutenants] == [
-        ["l1", "told"],
-        ["l2", "told"],
-        ["l3", "told"],
-    ]
+def after(name: str, until: int | None = None) -> Session:
+    playback = Playback(scenario.load(scenarios.find(name)))
+    assert [*playback.play(until)]
+    return playback.session
+
+
+def words(run: Session, columns: int = 80) -> str:
+    return "\n".join(" ".join(row.split()) for row in rows(run, columns))
+
+
+@pytest.mark.parametrize("world", ["om1_n3", "om1_n3_case2"])
+def test_the_same_report_is_framed_in_two_worlds_that_look_alike(world: str) -> None:
+    assert "to l1 ATTACK [RETREAT]" in words(after(world))
+
+
+@pytest.mark.parametrize(
+    ("name", "shown"),
+    [
+        ("reg_new_then_old", "✗ r2's read → A is stale after r1's read → B"),
+        ("abd_forge_value", "✗ no order of effects explains r1's read → X"),
+        ("ca_local_read", "✗ p3's read → 0 is stale after p1's add 1 → 1"),
+        ("dy_cart_resurrect", "possible order: …, w2 write x=eggs and milk, w1 write x=ham"),
+        ("of_abort", "2 v2 ✓ accepted accepted accepted chosen"),
+        ("mp_client_fifo", "p1 down a (1,p1) ? b (1,p1) ?\np2 leads no-op ✓ b ✓ a ✓"),
+        ("rf_figure8", "✗ in slot 1 p1 commits x, p2 y"),
+        ("tpc_begins_again", "c COMMIT abort+commit ✗"),
+        ("lease_drift", "own clocks: g at 12, h1 at 6, h2 at 12"),
+        ("gc_pause_no_fencing", "├ x=2 ┤ ├ ✗ x=1, late ┤"),
+        ("cl_money", "├ 10 crosses the cut ┤\np2's snapshot: 190 + 10 in channels = 200"),
+        ("cl_non_fifo", "✗ p1's snapshot: 190 + 0 in channels = 190"),
+        ("flp_random", "1 0, ? coin 1"),
+        ("mk_deadlock", "p1 ━━ ✗ p2's vote ━▶ p2"),
+        ("tok_dup", "p2 [token]"),
+        ("ring_cut", "p1 ┄┄ broken ┄┄ p2"),
+        ("red_all_take_part", "decided ATTACK ATTACK ATTACK traitor"),
+    ],
+)
+def test_a_picture_shows_the_point_of_its_scenario(name: str, shown: str) -> None:
+    assert shown in words(after(name))
+
+
+def test_a_ballot_with_two_values_says_who_accepted_which() -> None:
+    forged = ["forge Accept p1>a1 n=(1,p1) value=A", "forge Accept p1>a2 n=(1,p1) value=B"]
+    run = played("consensus/paxos", *forged, "deliver Accept *")
+    assert "(1,p1) A+B ✗ A accepted B accepted" in words(run)
+
+
+def test_a_blocked_site_shows_whom_it_waits_for_also_in_a_narrow_column() -> None:
+    run = played("commit/two_phase_commit", "ask c Begin", "deliver Prepare *", "crash c")
+    assert "c down BEGIN\np1 yes PREPARED in doubt held c" in words(run)
+    assert "c down\np1 in doubt c" in words(run, 30)
+
+
+@pytest.mark.parametrize("columns", [42, 56, 80])
+def test_the_culprit_pair_stays_in_sight_however_much_follows(columns: int) -> None:
+    run = after("reg_new_then_old")
+    for value in "CDEFG":
+        run.say("finish")
+        run.say(f"ask w1 Write value={value}")
+    lines, _ = fitted(drawings(run, run.state, run.state), columns, 2)
+    assert "├ read → B ┤" in plain(lines[0]) and "├ ✗ read → A ┤" in plain(lines[1])
+
+
+def test_a_long_log_shows_where_it_diverges_and_its_end() -> None:
+    log = ["p1", Cell("x ✗", "bad"), *["y ✓"] * 49]
+    table = Table(["slot", *map(str, range(1, 51))], [log])
+    assert plain(drawn(table, table, 32)[0]) == "slot  1    49   50   … 47 more"
+
+
+def test_bars_that_overlap_in_one_lane_stand_below_each_other() -> None:
+    both = Timeline([("p", [Bar(0, 2, "a"), Bar(1, 3, "b")])])
+    assert [*map(plain, drawn(both, both, 80))] == ["p ├ a ┤", "p   ├ b ┤"]
 
 
 @pytest.mark.parametrize("name", protocol_index.packaged())
@@ -70,14 +137,18 @@ def test_a_picture_tells_of_a_run_and_finds_room(name: str) -> None:
     for line in workload(run):
         run.say(line)
     run.say("finish")
-    assert all(length(row) <= 60 for row in picture_lines(run, run.state, 60))
+    assert all(len(row) <= 60 for row in rows(run, 60))
+    assert json.dumps(as_json(run))
+    assert all(
+        plain(row).isascii() for row in captioned(run, 60, plainly=True) if "…" not in plain(row)
+    )
 
 
 def test_what_was_not_there_before_is_marked() -> None:
     before = Table(["", "a", "b"], [["x", 1, ""]])
     now = Table(["", "a", "b"], [["x", 1, 2], ["y", Cell("no", "bad"), None]])
     tags = [{word.strip(): tag for word, tag in row} for row in drawn(now, before, 80)[1:]]
-    assert tags == [{"x": "", "1": "", "2": "now"}, {"y": "now", "no": "bad", "-": "now"}]
+    assert tags == [{"x": "", "1": "", "▸2": "now"}, {"y": "now", "▸no": "bad", "▸-": "now"}]
 
 
 def test_a_long_timeline_shows_its_end() -> None:
@@ -98,4 +169,4 @@ def test_a_long_timeline_shows_its_end() -> None:
 def test_it_stands_below_the_diagram_as_text_and_as_svg() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish")
     assert as_text(run).endswith("".join(f"{row}\n" for row in rows(run)))
-    assert '<tspan class="good">accepted' in as_svg(run, "Paxos")
+    assert '<tspan class="good"> accepted' in as_svg(run, "Paxos")

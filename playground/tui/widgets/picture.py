@@ -9,7 +9,7 @@ from playground.session.state import State
 from playground.text.styled_text import Line
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
-from playground.views.pictures import abridged, picture_lines
+from playground.views.pictures import drawings, fitted, stacked, unfolded
 
 
 class PicturePane(Lines):
@@ -36,11 +36,18 @@ class PicturePane(Lines):
         if not self.columns:
             return
         before, state = self._moments
-        self.whole = picture_lines(self._session, before, self.columns, state)
-        self.show(self.whole if self.has_focus else abridged(self.whole, self.rows))
-        more = len(self.whole) - self.rows
-        key = "↓" if self.has_focus else key_of("picture")
-        self.entitle(self._title, f"{key} shows all {len(self.whole)} rows" if more > 0 else "")
+        pictures = drawings(self._session, before, state)
+        self.whole = stacked(pictures, self.columns)
+        parts = unfolded(pictures, self.columns)
+        if self.has_focus:
+            lines = stacked(parts, self.columns)
+            hint = f"↓ shows all {len(lines)} rows" if len(lines) > self.rows else ""
+        else:
+            tall = len(self.whole) > self.rows
+            lines = fitted(pictures, self.columns, self.rows)[0] if tall else self.whole
+            hint = f"{key_of('picture')} shows all" if tall or len(parts) > len(pictures) else ""
+        self.show(lines)
+        self.entitle(self._title, hint)
 
     def watch_has_focus(self, has_focus: bool) -> None:
         super().watch_has_focus(has_focus)

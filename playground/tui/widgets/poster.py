@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.protocol.pictures import Drawing, Table
+from playground.protocol.pictures import Drawing, Network, Table
 from playground.text.styled_text import HUES, Cell, Line, length, line, pad, plain
 from playground.tui.widgets.large import large
 from playground.tui.widgets.lines import TINTED
 from playground.tui.widgets.narration import LETTERS
 from playground.views.hues import Hues
-from playground.views.pictures import Drawings, abridged, drawn, stacked
+from playground.views.pictures import NEW, Drawings, figure, fitted, note_lines
 
 WIDEST = 24
 """Columns that a tile grows to, if its text needs fewer."""
@@ -18,22 +18,35 @@ WIDEST = 24
 
 def poster(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
     """The pictures in the middle of so many columns, in at most so many rows."""
-    small = stacked(pictures, columns)
-    if len(small) > rows:
-        kept = abridged(small, rows - 1)
-        more = sum(map(bool, small)) - sum(map(bool, kept))
-        return _centred([*kept, line((f"… {more} more", "dim"))], columns)
-    height = min(rows // max(len(small), 1), LETTERS + 1)
-    each = (_centred(_enlarged(*both, columns, height, hues), columns) for both in pictures)
-    return [row for lines in each for row in ((), *lines)][1:]
+    notes = [note_lines(now, columns) for now, _ in pictures]
+    room = rows - sum(map(len, notes)) - len(pictures) + 1
+    needed = sum(len(figure(*both, columns)) for both in pictures)
+    if needed > room:
+        return _centred(_abridged(pictures, columns, rows), columns)
+    height = min(room // max(needed, 1), LETTERS + 1)
+    lines: list[Line] = []
+    for both, note in zip(pictures, notes, strict=True):
+        enlarged = _enlarged(*both, columns, height, hues)
+        lines += [(), *_centred(enlarged, columns), *_centred(note, columns)]
+    return lines[1:]
+
+
+def _abridged(pictures: Drawings, columns: int, rows: int) -> list[Line]:
+    kept, more = fitted(pictures, columns, rows)
+    if not more:
+        return kept
+    kept, more = fitted(pictures, columns, rows - 1)
+    return [*kept, line((f"… {more} more", "dim"))]
 
 
 def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
     """One picture, with `height` lines for each of its own."""
-    lines = drawn(now, then, columns)
+    lines = figure(now, then, columns)
+    if isinstance(now, Network):
+        return figure(now, then, columns, height * len(lines), large=True)
     if not isinstance(now, Table):
         return [part for lane in lines for part in _bars(lane, min(height, LETTERS), hues)]
-    if not now.rows or len(lines[-1]) < len(now.head):  # there is no room even for small ones
+    if not now.rows or len(lines[-1]) < len(lines[0]):  # there is no room even for small ones
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
     if height > LETTERS and (found := _table(grid, columns, height, hues)):
@@ -64,14 +77,14 @@ def _apart(cells: Line) -> Line:
 def _bars(lane: Line, height: int, hues: Hues) -> list[Line]:
     """A lane of a timeline, with thick bars."""
     tiles = [
-        _tile([(cell,)], _colour(cell, hues, cell[0].endswith(("┤", "…"))), length((cell,)), height)
+        _tile([(cell,)], _colour(cell, hues, cell[0].startswith("├")), length((cell,)), height)
         for cell in lane
     ]
     return [*zip(*tiles, strict=True)]
 
 
 def _written(cell: Cell, enlarge: bool) -> list[Line]:
-    return (large((cell,), 1_000) if enlarge else None) or [(cell,)]
+    return (large(((cell[0].removeprefix(NEW), cell[1]),), 1_000) if enlarge else None) or [(cell,)]
 
 
 def _colour(cell: Cell, hues: Hues, tinted: bool) -> str:

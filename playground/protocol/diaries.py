@@ -1,0 +1,35 @@
+"""Diaries: the states that nodes went through, in order, for pictures of them over time."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from typing import Any, TypeVar
+
+from playground.protocol.events import Event, Pid
+from playground.protocol.observations import NodeStep, Told, Trace
+from playground.protocol.roles import Role, stack
+
+R = TypeVar("R", bound=Role)
+
+
+@dataclass(frozen=True)
+class _Diary(Trace[Any]):
+    entry: Callable[[Any, Event | None], Any] = field(kw_only=True)
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
+        parts = (part for _, part in stack(node_step.after) if isinstance(part, self.kind))
+        entries = (self.entry(part, node_step.event) for part in parts)
+        return [(node_step.pid, entry) for entry in entries if entry is not None]
+
+    def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
+        for pid, entry in news:
+            if entry != next((last for who, last in reversed(told) if who == pid), None):
+                told = (*told, (pid, entry))
+        return told
+
+
+def diary(role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
+    """What `entry` says of a node of this role after each event: (pid, entry).  None is left out,
+    and so is what repeats the node's last entry."""
+    return _Diary(role, entry=entry)

@@ -1,0 +1,86 @@
+"""The picture of registers, stores and services: operations over time."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Callable, Container, Sequence
+from dataclasses import replace
+from itertools import pairwise
+
+from playground.histories.history import UNKNOWN, History, Operation, said
+from playground.histories.linear import Linearity
+from playground.protocol.pictures import Bar, Cell, Mark, Timeline
+
+Judge = Callable[[History], Linearity]
+
+RECENT = 4
+"""Operations that the note on a possible order names."""
+
+
+def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
+    """What each client did, and when.  The first operation that no order explains is marked, and so
+    is the one that it should have seen."""
+    verdict = judge([op for op in history if op.invoked not in excused])
+    if not verdict.prefix:
+        return Timeline(_lanes(history, {}), _order(verdict.order))
+    *others, culprit = verdict.prefix
+    marks: dict[int, Mark] = {culprit.invoked: "bad"}
+    note = f"no order of effects explains {_whose(culprit)}"
+    if missed := _missed(culprit, others, judge):
+        marks[missed.invoked] = "warn"
+        note = f"{_whose(culprit)} is stale after {_whose(missed)}"
+    return Timeline(_lanes(history, marks), Cell(note, "bad"))
+
+
+def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar]]]:
+    lanes: dict[str, list[Bar]] = {}
+    for op in sorted(history, key=lambda op: op.invoked):
+        bars = lanes.setdefault(str(op.process), [])
+        if bars and bars[-1].end is None:
+            bars[-1] = Bar(bars[-1].start, op.invoked, f"{bars[-1].text}, no answer", "dim")
+        bars.append(Bar(op.invoked, op.responded, _brief(op), marks.get(op.invoked, "")))
+    return [*lanes.items()]
+
+
+def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
+    """The last operation such that all would be well had the culprit begun before it ended."""
+    earlier = [op for op in others if op.before(culprit)]
+    earlier.sort(key=lambda op: -(op.responded or 0))
+    spaced = [*map(_spaced, others)]
+
+    def excuses(op: Operation) -> bool:
+        moved = replace(_spaced(culprit), process=None, invoked=2 * (op.responded or 0) - 1)
+        return bool(judge(sorted([*spaced, moved], key=lambda each: each.invoked)))
+
+    at = bisect_left(earlier, True, key=excuses)
+    return earlier[at] if at < len(earlier) else None
+
+
+def _spaced(op: Operation) -> Operation:
+    """With a free position between any two events."""
+    return replace(op, invoked=2 * op.invoked, responded=op.responded and 2 * op.responded)
+
+
+def _order(order: Sequence[Operation]) -> str:
+    """How the last operations on the key used last may have taken effect, if any overlap."""
+    key = max(order, key=lambda op: op.invoked).key if order else None
+    same = [op for op in order if op.key == key]
+    if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
+        return ""
+    told = ["…"] * (len(same) > RECENT) + [f"{op.process} {_brief(op)}" for op in same[-RECENT:]]
+    return f"possible order: {', '.join(told)}"
+
+
+def _whose(op: Operation) -> str:
+    return f"{op.process}'s {_brief(op)}"
+
+
+def _brief(op: Operation) -> str:
+    """ "write A", "read → A" or "transfer (a, b, 5) → true"."""
+    given = "=".join(_plain(value) for value in (op.key, op.value) if value is not None)
+    answer = "" if op.result is UNKNOWN else f" → {_plain(op.result)}"
+    return f"{op.f} {given}".rstrip() + answer
+
+
+def _plain(value: object) -> str:
+    return value if isinstance(value, str) else said(value)

@@ -1,0 +1,28 @@
+"""Texts and tags of the values in pictures."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from playground.protocol.pictures import Cell, Mark
+from playground.text.styled_text import short
+
+
+def text_of(cell: Any) -> str:
+    value = cell.value if isinstance(cell, Cell) else cell
+    return value if isinstance(value, str) else short(value)
+
+
+def mark_of(cell: Any) -> Mark:
+    return cell.mark if isinstance(cell, Cell) else ""
+
+
+def tag_of(cell: Any, new: bool) -> str:
+    """What is new has the accent, unless its own colour says more."""
+    mark = mark_of(cell)
+    return "now" if new and mark in ("", "dim") and text_of(cell) else mark
+
+
+def signed(text: str, mark: Mark) -> str:
+    """What is wrong has a sign, for those who see no colours."""
+    return f"✗ {text}".strip() if mark == "bad" else text

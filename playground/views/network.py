@@ -1,0 +1,356 @@
+"""Draws a `Network` in character cells.
+
+Nodes are arranged as a line, tree, ring, mesh, cube or torus: the first of these in which every
+link can be drawn and that fits.  Any other graph becomes a list of each node's neighbours.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, pairwise
+from math import inf
+from typing import NamedTuple
+
+from playground.protocol.pictures import Arrow, Network
+from playground.text.styled_text import Line, length, line, pad, width, wrap
+from playground.views.marks import signed, tag_of, text_of
+
+MANY = 40
+"""More nodes than this are always listed."""
+
+
+class Strokes(NamedTuple):
+    """Lines and arrowheads."""
+
+    across: str = "─"
+    down: str = "│"
+    west: str = "◀"
+    east: str = "▶"
+    north: str = "▲"
+    south: str = "▼"
+
+
+STROKES = {"bad": Strokes("━", "┃"), "dim": Strokes(*"┄┆┄┄┆┆")}
+"""So that marks can be told apart without colours."""
+
+Grid = Sequence[Sequence[str]]
+"""Names of nodes in rows, with "" for a gap.  A torus repeats its first row and column."""
+
+Place = tuple[int, int]
+
+
+class Scale(NamedTuple):
+    """Nodes with a `frame` of 1 stand in boxes.  Links take at least so many columns, and rows."""
+
+    frame: int
+    across: int
+    down: int
+
+
+LARGE = (Scale(1, 22, 4), Scale(1, 14, 2), Scale(1, 6, 2))
+SMALL = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
+
+
+def network_lines(
+    now: Network, then: Network, columns: int, rows: float = inf, large: bool = False
+) -> list[Line]:
+    """The graph in at most so many columns; only a list may take more than `rows`."""
+    graph = _Graph(now, then)
+    for canvas in _layouts(graph, (*LARGE, *SMALL) if large else SMALL):
+        lines = canvas.lines()
+        if lines and len(lines) <= rows and max(map(length, lines)) <= columns:
+            return lines
+    return [part for row in _listed(graph) for part in wrap(row, columns, indent=4)]
+
+
+class Link(NamedTuple):
+    """The arrows between two nodes, as one line.  None: no arrowhead in that direction."""
+
+    back: str | None
+    forth: str | None
+    strokes: Strokes
+    tag: str
+
+    def across(self, columns: int = 0, heads: bool = True) -> str:
+        """From left to right, and longer than `columns` if its labels need that."""
+        stroke, _, west, east, _, _ = self.strokes
+        labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
+        middle = stroke.join(labels)
+        rest = max(columns - width(middle) - 2, 2 if middle else 1)
+        left = west if heads and self.back is not None else stroke
+        right = east if heads and self.forth is not None else stroke
+        return f"{left}{stroke * (rest // 2)}{middle}{stroke * (rest - rest // 2)}{right}"
+
+    def down(self, rows: int) -> list[str]:
+        """From top to bottom, each label beside its arrowhead."""
+        _, stroke, _, _, north, south = self.strokes
+        ends = ((north, self.back), (south, self.forth))
+        up, down = ("" if text is None else f"{head} {text}".strip() for head, text in ends)
+        if up == down:
+            down = ""
+        if rows == 1:
+            return [f"{up} {down}".strip() or stroke]
+        return [up or stroke, *[stroke] * (rows - 2), down or stroke]
+
+
+class _Graph:
+    """A network with its labels, in which what is new is marked."""
+
+    def __init__(self, now: Network, then: Network) -> None:
+        self._now, self._then = now, then
+        self.arrows, self._old = _merged(now.arrows), _merged(then.arrows)
+        self.names = [*dict.fromkeys([*now.nodes, *(n for ends in self.arrows for n in ends)])]
+        self.pairs = {frozenset(ends) for ends in self.arrows}
+
+    def joins(self, a: str, b: str) -> bool:
+        return frozenset((a, b)) in self.pairs
+
+    def label(self, name: str) -> Line:
+        state = self._now.nodes.get(name, "")
+        text, new = text_of(state), state != self._then.nodes.get(name, "")
+        return line((name, "name"), (text and f" {text}", tag_of(state, new)))
+
+    def link(self, a: str, b: str) -> Link:
+        """An idle link that goes both ways has no arrowheads."""
+        both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
+        back, forth = (signed(arrow.text, arrow.mark) if arrow else None for arrow in both)
+        if all(both):
+            back, forth = back or None, forth or None
+        tags = [self.tag(arrow) for arrow in both if arrow]
+        tag = min(tags, key=lambda tag: (tag != "bad", tag != "now", tag == "dim"))
+        mark = next((arrow.mark for arrow in both if arrow and arrow.mark in STROKES), "")
+        return Link(back, forth, STROKES.get(mark, Strokes()), tag)
+
+    def tag(self, arrow: Arrow) -> str:
+        new = arrow != self._old.get((arrow.src, arrow.dst))
+        return arrow.mark or ("dim" if not arrow.text else "now" if new else "")
+
+
+def _merged(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
+    """One arrow for all that have the same ends."""
+    found: dict[tuple[str, str], Arrow] = {}
+    for arrow in arrows:
+        ends = arrow.src, arrow.dst
+        known = found.get(ends, Arrow(*ends))
+        text = " ".join(filter(None, (known.text, text_of(arrow.text))))
+        found[ends] = Arrow(*ends, text, "bad" if known.mark == "bad" else arrow.mark or known.mark)
+    return found
+
+
+class _Canvas:
+    """Pieces of text at their rows and columns."""
+
+    def __init__(self, scale: Scale) -> None:
+        self.scale = scale
+        self._rows: dict[int, list[tuple[int, Line]]] = {}
+
+    def put(self, x: int, y: int, text: str, tag: str = "dim") -> None:
+        self._rows.setdefault(y, []).append((x, line((text, tag))))
+
+    def breadth(self, label: Line) -> int:
+        return length(label) + 4 * self.scale.frame
+
+    def node(self, x: int, y: int, label: Line) -> None:
+        if self.scale.frame:
+            rule = "─" * (length(label) + 2)
+            self.put(x, y - 1, f"╭{rule}╮", "")
+            self.put(x, y + 1, f"╰{rule}╯", "")
+            label = line("│ ", *label, " │")
+        self._rows.setdefault(y, []).append((x, label))
+
+    def lines(self) -> list[Line]:
+        """Nothing if any two pieces overlap."""
+        lines = []
+        for y in range(min(self._rows), max(self._rows) + 1):
+            row: Line = ()
+            for x, piece in sorted(self._rows.get(y, ())):
+                if x < length(row):
+                    return []
+                row = line(*row, " " * (x - length(row)), *piece)
+            lines.append(row)
+        return lines
+
+
+def _layouts(graph: _Graph, scales: Sequence[Scale]) -> Iterator[_Canvas]:
+    """All ways to draw every link, the best first."""
+    if len(graph.names) > MANY:
+        return
+    is_line = graph.pairs <= {*map(frozenset, pairwise(graph.names))}
+    if not is_line and (children := _children(graph)):
+        for canvas in map(_Canvas, scales):
+            _tree(canvas, graph, children, graph.names[0], (0, 0))
+            yield canvas
+    for grid in ([graph.names], *_grids(graph.names))[not is_line :]:
+        if (routes := _routes(graph, grid)) is not None:
+            yield from (_GridCanvas(scale, graph, grid, routes) for scale in scales)
+
+
+# ---- trees
+
+
+def _children(graph: _Graph) -> dict[str, list[str]]:
+    """Of each node, if the graph is a tree; the first node is its root."""
+    children: dict[str, list[str]] = {}
+    reached = graph.names[:1]
+    for name in reached:  # it grows
+        children[name] = [n for n in graph.names if n not in reached and graph.joins(name, n)]
+        reached += children[name]
+    return children if len(reached) == len(graph.names) == len(graph.pairs) + 1 else {}
+
+
+def _tree(
+    canvas: _Canvas, graph: _Graph, children: dict[str, list[str]], name: str, at: Place
+) -> int:
+    """Draw a subtree from left to right, and return the next free row."""
+    (x, y), label = at, graph.label(name)
+    canvas.node(x, y, label)
+    if not children[name]:
+        return y + 1 + 2 * canvas.scale.frame
+    x += canvas.breadth(label) + 2
+    canvas.put(x - 1, y, "─")
+    links = [graph.link(name, child) for child in children[name]]
+    columns = max(canvas.scale.across // 2, *(width(link.across()) for link in links))
+    forks = "─" if len(links) == 1 else f"┬{'├' * (len(links) - 2)}└"
+    for child, link, fork in zip(children[name], links, forks, strict=True):
+        canvas.put(x, y, fork)
+        canvas.put(x + 1, y, link.across(columns), link.tag)
+        top, y = y, _tree(canvas, graph, children, child, (x + columns + 2, y))
+        if fork in "┬├":
+            for between in range(top + 1, y):
+                canvas.put(x, between, "│")
+    return y
+
+
+# ---- rings, meshes, cubes and tori
+
+
+def _grids(names: list[str]) -> Iterator[Grid]:
+    n = len(names)
+    if n > 3:
+        yield from (_ring(names, columns) for columns in range((n + 1) // 2, 1, -1))
+    meshes = [_mesh(names, n // rows) for rows in range(2, n) if n % rows == 0]
+    if n in (8, 16):  # in the order of a Gray code, hypercubes are meshes that wrap
+        gray = (0, 1, 3, 2)
+        meshes.append([[names[4 * y + x] for x in gray] for y in gray[: n // 4]])
+    yield from meshes
+    yield [names]
+    for mesh in meshes:
+        yield [*([*row, row[0]] for row in mesh), [*mesh[0], ""]]
+
+
+def _mesh(names: list[str], columns: int) -> Grid:
+    return [names[start : start + columns] for start in range(0, len(names), columns)]
+
+
+def _ring(names: list[str], columns: int) -> Grid:
+    """Clockwise round a rectangle."""
+    right, bottom = columns - 1, (len(names) + 1) // 2 - columns + 1
+    places = [(x, 0) for x in range(right)] + [(right, y) for y in range(bottom)]
+    places += [(x, bottom) for x in range(right, 0, -1)] + [(0, y) for y in range(bottom, 0, -1)]
+    if len(names) % 2:
+        places.remove((1, bottom) if right > 1 else (0, 1))  # a corner cannot stay empty
+    at = dict(zip(places, names, strict=True))
+    return [[at.get((x, y), "") for x in range(columns)] for y in range(bottom + 1)]
+
+
+class Route(NamedTuple):
+    """A link that goes right or down; or as an arc above (-1) or below (1) its row."""
+
+    start: Place
+    end: Place
+    link: Link
+    arc: int
+
+
+def _routes(graph: _Graph, grid: Grid) -> list[Route] | None:
+    """None if the grid leaves no way for some link."""
+    at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
+    rows = [[p for p in at if p[1] == y] for y in range(len(grid))]
+    columns = [[p for p in at if p[0] == x] for x in range(len(grid[0]))]
+    ways = [(a, b, 0) for places in (*rows, *columns) for a, b in pairwise(places)]
+    ends = ((rows[-1], 1), (rows[0], -1))
+    ways += [(row[0], row[-1], arc) for row, arc in ends if len(row) > 2]
+    left, routes = {*graph.pairs}, []
+    for a, b, arc in ways:
+        if (pair := frozenset((at[a], at[b]))) in left:
+            left.remove(pair)
+            routes.append(Route(a, b, graph.link(at[a], at[b]), arc))
+    return None if left else routes
+
+
+class _GridCanvas(_Canvas):
+    def __init__(self, scale: Scale, graph: _Graph, grid: Grid, routes: list[Route]) -> None:
+        super().__init__(scale)
+        self._labels = dict(_labels(graph, grid))
+        self._xs = self._columns(len(grid[0]), routes)
+        self._pitch = 1 + 2 * scale.frame + scale.down
+        for (x, y), label in self._labels.items():
+            self.node(self._xs[x], y * self._pitch, label)
+        for route in routes:
+            if route.arc:
+                self._arc(route)
+            elif route.start[0] == route.end[0]:
+                self._down(route)
+            else:
+                self._across(route)
+
+    def _columns(self, count: int, routes: list[Route]) -> list[int]:
+        """Where each column begins, so that all labels have room."""
+        widths = [0] * count
+        for (x, _), label in self._labels.items():
+            widths[x] = max(widths[x], self.breadth(label) + self.scale.across)
+        for start, end, link, arc in routes:
+            if arc:
+                needed = width(link.across()) + 1 - sum(widths[1 : end[0]])
+            elif start[0] == end[0]:
+                needed = max(map(width, link.down(self.scale.down))) + 2
+            else:
+                needed = self.breadth(self._labels[start]) + width(link.across()) + 2
+            widths[start[0]] = max(widths[start[0]], needed)
+        return [0, *accumulate(widths)]
+
+    def _across(self, route: Route) -> None:
+        start, end, link, _ = route
+        x = self._xs[start[0]] + self.breadth(self._labels[start]) + 1
+        self.put(x, start[1] * self._pitch, link.across(self._xs[end[0]] - x - 1), link.tag)
+
+    def _down(self, route: Route) -> None:
+        (start, end, link, _), frame = route, self.scale.frame
+        top, bottom = start[1] * self._pitch + frame + 1, end[1] * self._pitch - frame
+        for y, text in enumerate(link.down(bottom - top), top):
+            self.put(self._xs[start[0]] + 2 * frame, y, text, link.tag)
+
+    def _arc(self, route: Route) -> None:
+        (start, end, link, arc), frame = route, self.scale.frame
+        left, right = (self._xs[place[0]] + 2 * frame for place in (start, end))
+        y = start[1] * self._pitch + arc * (frame + 1)
+        head, corners = (link.strokes.north, "└┘") if arc > 0 else (link.strokes.south, "┌┐")
+        for x, text in ((left, link.back), (right, link.forth)):
+            self.put(x, y, link.strokes.down if text is None else head, link.tag)
+        self.put(left, y + arc, link.across(right - left - 1, heads=False).join(corners), link.tag)
+
+
+def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
+    """A node that stands there a second time is only named, in parentheses."""
+    seen = set()
+    for y, row in enumerate(grid):
+        for x, name in enumerate(row):
+            if name:
+                yield (x, y), line((f"({name})", "dim")) if name in seen else graph.label(name)
+                seen.add(name)
+
+
+# ---- any other graph
+
+
+def _listed(graph: _Graph) -> Iterator[Line]:
+    """Each node and where its arrows lead."""
+    leaving: dict[str, list[tuple[str, str]]] = {name: [] for name in graph.names}
+    for arrow in graph.arrows.values():
+        cells = leaving[arrow.src]
+        told = f"{arrow.dst} {signed(arrow.text, arrow.mark)}".strip()
+        cells += [(", " if cells else " ─▶ ", "dim"), (told, graph.tag(arrow))]
+    widest = max(length(graph.label(name)) for name in graph.names)
+    for name, cells in leaving.items():
+        label = graph.label(name)
+        yield line(*label, pad("", widest - length(label)), *cells)

@@ -1,0 +1,55 @@
+"""Pictures away from the screen: with captions, in plain characters, and as JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from msgspec.structs import asdict
+
+from playground.protocol.pictures import Cell, Drawing, Network, Table, Timeline
+from playground.session.session import Session
+from playground.text.native import native
+from playground.text.styled_text import Line, line, wrap
+from playground.views.marks import mark_of, text_of
+from playground.views.pictures import stacked, unfolded
+
+PLAIN = str.maketrans("├┤─→✗✓☠", "[]-=!+!")
+PLAIN_GRAPH = PLAIN | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
+"""Signs that a picture has on the screen, and what stands for them where it may be read aloud."""
+
+
+def captioned(session: Session, columns: int, plainly: bool = False) -> list[Line]:
+    """The present pictures, each below the sentence that says what it shows."""
+    return [*_captioned(session, columns, plainly)][1:]
+
+
+def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
+    for picture in session.protocol.pictures:
+        now = picture.draw(session.world)
+        signs = (PLAIN_GRAPH if isinstance(now, Network) else PLAIN) if plainly else {}
+        caption = wrap(line((" ".join(picture.doc.split()), "dim")), columns)
+        whole = stacked(unfolded([(now, now)], columns), columns)
+        for row in ((), *filter(None, caption), *whole):
+            yield tuple((text.translate(signs), tag) for text, tag in row)
+
+
+def as_json(session: Session) -> list[dict[str, Any]]:
+    """The data of the present pictures."""
+    pictures = ((p.name, p.draw(session.world)) for p in session.protocol.pictures)
+    return [{"name": name, **_data(now), "note": text_of(now.note)} for name, now in pictures]
+
+
+def _data(drawing: Drawing) -> dict[str, Any]:
+    if isinstance(drawing, Table):
+        rows = [[*map(_cell, row)] for row in drawing.rows]
+        return {"kind": "table", "head": [*drawing.head], "rows": rows}
+    if isinstance(drawing, Timeline):
+        lanes = [{"name": name, "bars": [*map(asdict, bars)]} for name, bars in drawing.lanes]
+        return {"kind": "timeline", "lanes": native(lanes)}
+    nodes = {name: _cell(state) for name, state in drawing.nodes.items()}
+    return {"kind": "network", "nodes": nodes, "arrows": native([*map(asdict, drawing.arrows)])}
+
+
+def _cell(cell: Any) -> dict[str, Any]:
+    return {"value": native(cell.value if isinstance(cell, Cell) else cell), "mark": mark_of(cell)}

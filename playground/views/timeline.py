@@ -1,0 +1,134 @@
+"""Draws a `Timeline` in character cells.
+
+Where it is too wide, the oldest bars give way to an ellipsis.  Those marked "bad" or "warn" go
+last, so that a culprit and what it contradicts stay in sight.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
+
+from playground.protocol.pictures import Bar, Timeline
+from playground.text.styled_text import Cell, Line, clip, clip_line, line, pad, width
+from playground.views.marks import signed
+
+Point = tuple[float, int]
+"""An event, and the order within it: one bar ends before the next begins."""
+
+PAST: Point = (-inf, 0)
+PRESENT: Point = (inf, 0)
+
+SHORT = 12
+"""Columns to which texts are clipped before a marked bar is left out."""
+
+
+class Span(NamedTuple):
+    """A bar with the text that it has room for; without a bar, an ellipsis."""
+
+    start: Point
+    end: Point
+    text: str = ""
+    bar: Bar | None = None
+
+
+Lanes = Sequence[Sequence[Bar]]
+
+
+def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line]:
+    names = max(width(name) for name, _ in now.lanes)
+    lanes = [sorted(bars, key=lambda bar: bar.start) for _, bars in now.lanes]
+    shown = _fitting(lanes, columns - names - 1)
+    places, known = _places(shown), dict(then.lanes)
+    for (name, _), spans in zip(now.lanes, shown, strict=True):
+        old = known.get(name, ())
+        for row in _rows(spans):
+            new = any(span.bar and span.bar not in old for span in row)
+            label = f"{pad(name, names)} ", "now" if new else "name"
+            yield clip_line(line(label, *_cells(row, old, places)), columns)
+
+
+def _fitting(lanes: Lanes, columns: int) -> list[list[Span]]:
+    """As many of the most important bars as fit."""
+    bars = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
+    bars.sort(key=lambda at: _weight(lanes[at[0]][at[1]]), reverse=True)
+
+    def spans(count: int, longest: int) -> list[list[Span]]:
+        kept: list[list[int]] = [[] for _ in lanes]
+        for y, n in sorted(bars[:count]):
+            kept[y].append(n)
+        return [[*_spans(*each, longest)] for each in zip(lanes, kept, strict=True)]
+
+    def too_wide(count: int, longest: int) -> bool:
+        return max(_places(spans(count, longest)).values(), default=0) >= columns
+
+    most = min(len(bars), max(columns, 1) * len(lanes))
+    if not too_wide(most, columns):
+        return spans(most, columns)
+    marked = max(sum(lanes[y][n].mark in ("bad", "warn") for y, n in bars[:2]), 1)
+    lengths = range(SHORT + 1, columns)
+    longest = SHORT + bisect_left(lengths, True, key=lambda each: too_wide(marked, each))
+    count = 1 + bisect_left(range(2, most), True, key=lambda each: too_wide(each, longest))
+    return spans(count, longest)
+
+
+def _weight(bar: Bar) -> tuple[bool, bool, float, int]:
+    return bar.mark == "bad", bar.mark == "warn", inf if bar.end is None else bar.end, bar.start
+
+
+def _spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[Span]:
+    """The bars that are kept, and an ellipsis for each run of others."""
+    following = 0
+    for n in (*kept, len(lane)):
+        if n > following:
+            gap = (lane[following].start, 1) if following else PAST
+            yield Span(gap, gap)
+        if n < len(lane):
+            bar = lane[n]
+            end = PRESENT if bar.end is None else max((bar.end, 0), (bar.start, 2))
+            yield Span((bar.start, 1), end, clip(signed(bar.text, bar.mark), longest), bar)
+        following = n + 1
+
+
+def _places(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
+    """The column of each point, so that every bar has room for its text."""
+    ending: dict[Point, list[Span]] = {}
+    for spans in lanes:
+        for span in spans:
+            ending.setdefault(span.start, [])
+            if span.bar:
+                ending.setdefault(span.end, []).append(span)
+    places: dict[Point, int] = {}
+    x, event = -2, None
+    for point in sorted(ending):
+        needed = (places[span.start] + width(span.text) + 3 for span in ending[point])
+        x = places[point] = max((x + (1 if point[0] == event else 2), *needed))
+        event = point[0]
+    return places
+
+
+def _rows(spans: Sequence[Span]) -> list[list[Span]]:
+    """Bars of one lane that overlap stand below each other."""
+    rows: list[list[Span]] = [[]]
+    for span in spans:
+        free = next((row for row in rows if not row or row[-1].end < span.start), None)
+        if free is None:
+            rows.append([span])
+        else:
+            free.append(span)
+    return rows
+
+
+def _cells(row: Sequence[Span], old: Sequence[Bar], places: dict[Point, int]) -> Iterator[Cell]:
+    column = 0
+    for start, end, text, bar in row:
+        yield " " * (places[start] - column), ""
+        column = places[end] + 1
+        if bar is None:
+            yield "…", "dim"
+        else:
+            rest = "─" * (places[end] - places[start] - width(text) - 3)
+            tag = "now" if bar.mark in ("", "dim") and bar not in old else bar.mark
+            yield f"├ {text} {rest}{'…' if bar.end is None else '┤'}", tag
