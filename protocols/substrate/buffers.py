@@ -1,0 +1,201 @@
+"""Buffers: packets queue in a switch, and its discipline decides who has to wait.
+
+Senders reach receivers through one switch.  A receiver takes one packet at a time, so a slow one
+makes packets queue.  A sender whose buffer is full is blocked until the switch grants it a credit.
+
+Promise  Every packet arrives, in order, and no buffer overflows.
+Rules    fifo         one queue for all: a packet for a busy receiver holds up everybody behind it
+                      (head-of-line blocking)
+         priority     a queue for each sender, and s1 goes before s2, which may starve
+         round_robin  a queue for each sender, and they take turns at each receiver
+Why      With a queue of its own, a sender is held up only by its own packets and by rivals for the
+         same receiver.  Taking turns bounds the latter: each rival gets ahead at most once.
+Model    Asynchronous; links keep their order and lose nothing.  Nobody fails.
+Cost     4 messages for each packet: two hops, a credit, and the receiver's READY.
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
+"""
+
+from typing import Any, Literal
+
+from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
+from playground.protocol import always, from_setup, pids, transports, upon
+from playground.protocol.model import TRUST
+from playground.protocol.pictures import Arrow, Cell, Network, network, picture
+from playground.protocol.transports import Arrived, Transmit
+
+Discipline = Literal["fifo", "priority", "round_robin"]
+
+SWITCH = "sw"
+
+
+# fmt: off
+class Packet(Message):                 sender: Pid; to: Pid; body: Any
+class Credit(Message, label="CREDIT"): pass
+class Ready(Message,  label="READY"):  pass
+# fmt: on
+
+
+class Sender(Role):
+    """Sends as long as its buffer in the switch has room."""
+
+    receivers: tuple[Pid, ...]
+    credits: int = from_setup()
+    blocked: tuple[Packet, ...] = ()
+
+    @upon(Transmit)
+    def transmit(self, to: Pid, body: Any) -> None:
+        """Only receivers can be reached."""
+        if to in self.receivers:
+            self.blocked += (Packet(self.pid, to, body),)
+            self.go_on()
+
+    @upon(Credit)
+    def resume(self, src: Pid) -> None:
+        self.credits += 1
+        self.go_on()
+
+    def go_on(self) -> None:
+        if self.blocked and self.may_send():
+            packet, self.blocked = self.blocked[0], self.blocked[1:]
+            self.credits -= 1
+            self.send(packet, to=SWITCH)
+
+    def may_send(self) -> bool:
+        return self.credits > 0
+
+
+class Switch(Role):
+    """Passes a packet on as soon as its discipline allows."""
+
+    discipline: Discipline
+    room: int
+    senders: tuple[Pid, ...]
+    queue: tuple[Packet, ...] = ()  # of all senders, in the order of arrival
+    busy: frozenset[Pid] = frozenset()
+    served: Map[Pid, Pid] = Map()  # whose turn it was last, at each receiver
+    overtaken: Map[Pid, int] = Map()  # how often the first packet of each sender was
+
+    @upon(Packet)
+    def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:
+        if src in self.senders:
+            self.queue += (Packet(src, to, body),)
+            self.serve()
+
+    @upon(Ready)
+    def free(self, src: Pid) -> None:
+        self.busy -= {src}
+        self.serve()
+
+    def serve(self) -> None:
+        while ready := [p for p in self.candidates() if p.to not in self.busy]:
+            self.pass_on(min(ready, key=self.rank))
+
+    def heads(self) -> list[Packet]:
+        """The first packet of each sender, the oldest first."""
+        first: dict[Pid, Packet] = {}
+        for packet in self.queue:
+            first.setdefault(packet.sender, packet)
+        return [*first.values()]
+
+    def candidates(self) -> list[Packet]:
+        return self.heads()[:1] if self.discipline == "fifo" else self.heads()
+
+    def rank(self, packet: Packet) -> int:
+        """The lowest goes first.  Round robin counts from the sender after the last one served."""
+        place, last = self.senders.index(packet.sender), self.served.get(packet.to)
+        if self.discipline == "round_robin" and last:
+            return (place - self.senders.index(last) - 1) % len(self.senders)
+        return place
+
+    def pass_on(self, packet: Packet) -> None:
+        heads, at = self.heads(), self.queue.index(packet)
+        older = [p.sender for p in heads[: heads.index(packet)] if p.to == packet.to]
+        self.overtaken |= {s: self.overtaken.get(s, 0) + 1 for s in older} | {packet.sender: 0}
+        self.queue = self.queue[:at] + self.queue[at + 1 :]
+        self.busy |= {packet.to}
+        self.served |= {packet.to: packet.sender}
+        self.send(packet, to=packet.to)
+        self.send(Credit(), to=packet.sender)
+
+
+class Receiver(Role):
+    """Takes one packet at a time."""
+
+    @upon(Packet)
+    def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:
+        self.output(Arrived(sender, body))
+        self.send(Ready(), to=SWITCH)
+
+
+def setup(
+    discipline: Discipline = "round_robin", senders: int = 2, receivers: int = 2, room: int = 2
+) -> Nodes:
+    """The switch sw holds `room` packets of each sender s1.. for the receivers r1.."""
+    if min(senders, receivers, room) < 1:
+        raise ValueError("a switch needs a sender, a receiver, and room for a packet")
+    s, r = pids("s", senders), pids("r", receivers)
+    switch = Switch(SWITCH, discipline, room, s)
+    return [*(Sender(pid, r, room) for pid in s), switch, *map(Receiver, r)]
+
+
+def model(nodes: Nodes) -> Model:
+    """Only round robin promises both: no blocking by others, and no starvation."""
+    [discipline] = [node.discipline for node in nodes if isinstance(node, Switch)]
+    gives_up = {"fifo": ("no_blocking",), "priority": ("fair",)}.get(discipline, ())
+    return Model(links=("fifo",), recovery=False, gives_up=gives_up)
+
+
+def workload(nodes: Nodes) -> list[Ask]:
+    """s1 sends three packets to r1; each other sender one to the last receiver, and one to r1."""
+    _, *others = [node.pid for node in nodes if isinstance(node, Sender)]
+    burst: list[Ask] = [("s1", Transmit("r1", body)) for body in "abc"]
+    rivals = (Transmit(nodes[-1].pid, "x"), Transmit("r1", "y"))
+    return burst + [(pid, packet) for pid in others for packet in rivals]
+
+
+in_order = transports.in_order.known_as(
+    needs=TRUST | {"fifo", "reliable links", "no duplication", "crash bound"}
+)
+delivered = transports.delivered
+
+
+@always(needs=TRUST | {"no duplication", "crash bound"})
+def no_overflow(system: System) -> Verdict:
+    """The switch never holds more packets of a sender than it has room for."""
+    [switch] = system.all(Switch)
+    held = [packet.sender for packet in switch.queue]
+    over = [pid for pid in switch.senders if held.count(pid) > switch.room]
+    return not over or Clash(f"the buffer of {over[0]} overflows")
+
+
+@always()
+def no_blocking(system: System) -> Verdict:
+    """The first packet of a sender never waits while its receiver is free."""
+    [switch] = system.all(Switch)
+    stuck = [packet for packet in switch.heads() if packet.to not in switch.busy]
+    return not stuck or Clash(f"{stuck[0].body} waits, though {stuck[0].to} is free")
+
+
+@always()
+def fair(system: System) -> Verdict:
+    """The first packet of a sender is overtaken at most as often as there are other senders."""
+    [switch] = system.all(Switch)
+    for pid, times in sorted(switch.overtaken.items()):
+        if times >= len(switch.senders):
+            return Clash(f"the packet of {pid} was overtaken {times} times")
+    return True
+
+
+@picture(sees=[transports.handed])
+def buffers(system: System) -> Network:
+    """What the switch holds of each sender, the oldest first, and which receivers are busy."""
+    [switch] = system.all(Switch)
+    stuck = {packet.sender for packet in switch.heads() if packet.to not in switch.busy}
+    arrows = [Arrow(SWITCH, r.pid, "busy" * (r.pid in switch.busy)) for r in system.all(Receiver)]
+    for pid in switch.senders:
+        held = ", ".join(f"{p.body} to {p.to}" for p in switch.queue if p.sender == pid)
+        wronged = pid in stuck or switch.overtaken.get(pid, 0) >= len(switch.senders)
+        arrows.append(Arrow(pid, SWITCH, held and f"[{held}]", "bad" if wronged else ""))
+    blocked = {s.pid: Cell("blocked", "warn") for s in system.all(Sender) if s.blocked}
+    graph = network(system, {}, {**transports.received(system), **blocked}, arrows)
+    return Network({SWITCH: "", **graph.nodes}, graph.arrows)  # the switch is the root
