@@ -56,7 +56,7 @@ def network_lines(
 ) -> list[Line]:
     """The graph in at most so many columns; only a list may take more than `rows`."""
     graph = _Graph(now, then)
-    for canvas in _layouts(graph, (*LARGE, *SMALL) if large else SMALL):
+    for canvas in _layouts(graph, (*LARGE, *SMALL) if large else SMALL, columns):
         lines = canvas.lines()
         if lines and len(lines) <= rows and max(map(length, lines)) <= columns:
             return lines
@@ -163,16 +163,18 @@ class _Canvas:
         lines = []
         for y in range(min(self._rows), max(self._rows) + 1):
             row: Line = ()
+            end = 0
             for x, piece in sorted(self._rows.get(y, ())):
-                if x < length(row):
+                if x < end:
                     return []
-                row = line(*row, " " * (x - length(row)), *piece)
+                row += line(" " * (x - end), *piece)
+                end = x + length(piece)
             lines.append(row)
         return lines
 
 
-def _layouts(graph: _Graph, scales: Sequence[Scale]) -> Iterator[_Canvas]:
-    """All ways to draw every link, the best first."""
+def _layouts(graph: _Graph, scales: Sequence[Scale], columns: int) -> Iterator[_Canvas]:
+    """The ways to draw every link that may fit, the best first."""
     if len(graph.names) > MANY:
         return
     is_line = graph.pairs <= {*map(frozenset, pairwise(graph.names))}
@@ -181,8 +183,10 @@ def _layouts(graph: _Graph, scales: Sequence[Scale]) -> Iterator[_Canvas]:
             _tree(canvas, graph, children, graph.names[0], (0, 0))
             yield canvas
     for grid in ([graph.names], *_grids(graph.names))[not is_line :]:
-        if (routes := _routes(graph, grid)) is not None:
-            yield from (_GridCanvas(scale, graph, grid, routes) for scale in scales)
+        names = max(width("".join(row)) for row in grid)
+        narrow = [scale for scale in scales if names + scale.across * (len(grid[0]) - 1) <= columns]
+        if narrow and (routes := _routes(graph, grid)) is not None:
+            yield from (_GridCanvas(scale, graph, grid, routes) for scale in narrow)
 
 
 # ---- trees
