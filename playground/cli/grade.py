@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, NamedTuple
+from pathlib import Path, PureWindowsPath
+from typing import TYPE_CHECKING, Annotated, Literal, NamedTuple
 
 import typer
 
@@ -42,8 +42,18 @@ class Graded(NamedTuple):
     challenge: str
     solved: bool
     moves: int | None
-    par: int
+    par: int | None
     why: str
+    kind: Literal["solution", "challenge", "unreadable"] = "solution"
+
+    @property
+    def verdict(self) -> str:
+        """A challenge that is handed in as it was handed out must not look like a solution."""
+        if self.kind == "unreadable":
+            return self.kind
+        if self.kind == "challenge":
+            return "par proven" if self.solved else "par not proven"
+        return "solved" if self.solved else "not solved"
 
 
 def command(file: Files, challenge: Of = "", as_json: JSON = False) -> int:
@@ -51,47 +61,71 @@ def command(file: Files, challenge: Of = "", as_json: JSON = False) -> int:
 
     Exits with 0 if all are solved, with 1 if some are not, and with 2 on bad input.
     """
-    found = [_graded(name, challenge) for name in file]
+    if challenge:
+        _task(scenarios.find(challenge))  # a mistake here is not that of any file
+    judge = _graded if len(file) == 1 else _one_of_many
+    found = [judge(name, challenge) for name in file]
     solved = all(each.solved for each in found)
     if as_json:
         results = [each._asdict() for each in found]
         emit({"verdict": "pass" if solved else "fail", "results": results})
-        return int(not solved)
-    rows = [
-        (g.file, g.challenge, "solved" if g.solved else "not solved", _number(g), str(g.par), g.why)
-        for g in found
-    ]
-    table(("file", "challenge", "verdict", "moves", "par", ""), rows)
-    return int(not solved)
+    else:
+        rows = [
+            (g.file, g.challenge, g.verdict, _number(g.moves), _number(g.par), g.why) for g in found
+        ]
+        table(("file", "challenge", "verdict", "moves", "par", ""), rows)
+    return 2 if any(each.kind == "unreadable" for each in found) else int(not solved)
 
 
-def _number(graded: Graded) -> str:
-    return "-" if graded.moves is None else str(graded.moves)
+def _number(number: int | None) -> str:
+    return "-" if number is None else str(number)
+
+
+def _one_of_many(name: str, challenge: str) -> Graded:
+    """One damaged file must not cost a teacher the table of the whole class."""
+    try:
+        return _graded(name, challenge)
+    except BadInput as error:
+        return Graded(name, "", False, None, None, str(error), "unreadable")
+
+
+def _task(path: Path) -> Task:
+    from playground.catalog.scenario import load
+    from playground.session_search.grading import Task
+
+    return Task(load(path))
+
+
+def _named_in(solution: Path, solves: str) -> Path:
+    """The file of a challenge.  A solution from another machine names it by its path there, so it
+    is also looked for in the present folder and beside the solution."""
+    name = PureWindowsPath(solves).name  # which splits at either kind of slash
+    places = (solution.parent / solves, Path(name), solution.parent / name)
+    found = (path for path in places if path.suffix and path.is_file())
+    return next(found, None) or scenarios.find(solves)
 
 
 def _graded(name: str, challenge: str) -> Graded:
     """Raises BadInput for what is neither a solution nor a challenge."""
     from playground.catalog.scenario import load
-    from playground.session_search.grading import Task
 
     file = load(scenarios.find(name))
     if file.scenario.challenge is not None and not challenge:
-        return _proven(name, Task(file))
-    solves = challenge or file.solves
-    if not solves:
+        return _proven(name, _task(file.path))
+    if not (challenge or file.solves):
         raise BadInput(f"{name} does not name a challenge; give one with --challenge")
-    beside = file.path.parent / solves
-    path = beside if Path(solves).suffix and beside.is_file() else scenarios.find(solves)
-    grade = Task(load(path)).grade([line for step in file.scenario.step for line in step.do])
+    path = scenarios.find(challenge) if challenge else _named_in(file.path, file.solves)
+    grade = _task(path).grade([line for step in file.scenario.step for line in step.do])
     moves = None if grade.wrong else grade.moves
     return Graded(name, path.stem, not grade.wrong, moves, grade.par, grade.wrong)
 
 
 def _proven(name: str, task: Task) -> Graded:
-    """A challenge is solved by its search, in as many moves as it says."""
-    moves, par = task.prove(), task.challenge.par
-    if moves is None:
-        why = "the search finds no solution"
+    """A challenge is solved by its search, by its own rules and in as many moves as it says."""
+    grade, par = task.prove(), task.challenge.par
+    if grade is None:
+        moves, why = None, "the search finds no solution"
     else:
-        why = "" if moves == par else f"a shortest solution takes {moves} moves"
-    return Graded(name, task.file.path.stem, not why, moves, par, why)
+        moves = grade.moves
+        why = grade.wrong or ("" if moves == par else f"a shortest solution takes {moves} moves")
+    return Graded(name, task.file.path.stem, not why, moves, par, why, "challenge")

@@ -9,7 +9,6 @@ Forging or copying a message is none, but its arrival is.  A search counts in th
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -19,12 +18,13 @@ from playground.scripts.conditions import read as read_condition
 from playground.scripts.playback import Playback
 from playground.scripts.save import script
 from playground.session.session import Session
+from playground.session.state import State
 from playground.session_search.counterexample import follow
 from playground.session_search.search_request import BUDGETS, pursue, read, spelled, usual
 from playground.text.errors import BadInput
 
 MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
-FREE = ("deliver", "tick", "choose", "ask", "hold", "release", "heal")
+FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
 """Nobody has to be allowed these."""
 
 BUDGET = {
@@ -37,16 +37,22 @@ BUDGET = {
     "corrupt": "traitors",
     "forge": "forgeries",
     "edit": "forgeries",
+    "clock": "drifts",
 }
 """The bound of a search that limits a word of the notation."""
 
+COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
+"""Assumptions that a solution may leave, as far as the bounds allow the faults that do so."""
+
 
 class Grade(NamedTuple):
-    """How a run does; `wrong` says why it is no solution, "" if it is one."""
+    """How a run does; `wrong` says why it is no solution, "" if it is one.  It may have
+    `reached` the goal by means that are not allowed."""
 
     moves: int
     par: int
     wrong: str = ""
+    reached: bool = False
 
 
 class Task:
@@ -54,7 +60,7 @@ class Task:
 
     def __init__(self, file: ScenarioFile) -> None:
         if file.scenario.challenge is None:
-            raise BadInput(f"{file.path.name} is no challenge: it has no table [challenge]")
+            raise BadInput(f"{file.path.name} is not a challenge: it has no table [challenge]")
         self.file = file
         self.challenge: Challenge = file.scenario.challenge
         begun = _begun(file)
@@ -105,38 +111,45 @@ class Task:
         done = script(session)[first:reached]
         moves = sum(map(_is_move, done))
         asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
-        wrong = next(self._breaches(done), "")
+        wrong = next(self._overspent(done), "") or next(self._outside(session, reached), "")
         if not all(_is_due(session, step) for step in asked):
             wrong = "nobody may be asked anything else"
         if self._took_too_long(session, reached):
             wrong = f"it takes longer than {self.limits['horizon']}"
         if reached is None:
-            wrong = wrong or f"it does not come to this: {self.goal}"
-        return Grade(moves, par, wrong)
+            wrong = wrong or f"the goal is not reached: {self.goal}"
+        return Grade(moves, par, wrong, reached is not None)
 
-    def prove(self) -> int | None:
-        """The moves of a shortest solution; None if the search finds none within its bounds."""
+    def prove(self) -> Grade | None:
+        """The grade of a shortest solution; None if the search finds none within its bounds."""
         session = _begun(self.file)
         found = pursue(session, self.request)
         if found.result.violation is None:
             return None
         follow(session, found.actions)
-        return self.judge(session).moves
+        return self.judge(session)
 
     def _reached(self, session: Session) -> int | None:
         """The step with which it was solved."""
         state, what = session.state, self.request.what
         if self.request.verb == "way":
-            return state.step if read_condition(session, what).holds(state) else None
+            holds = read_condition(session, what).holds
+            return next((each.step for each in self._states(session) if holds(each)), None)
         names = {self._property(name).name for name in what.split()}
         if self.request.verb == "reach":
-            return state.step if names <= set(state.goals) else None
+            return next((s.step for s in self._states(session) if names <= set(s.goals)), None)
         broken = [each.step for each in state.broken if each.property in names]
         if broken:
             return min(broken)
         goals = {p.name for p in session.properties if p.kind == "eventually"} & names
         hopeless = goals and session.verdicts()[min(goals)] in ("blocked", "livelock")
         return state.step if hopeless else None
+
+    def _states(self, session: Session) -> Iterator[State]:
+        """From the start of the challenge to the present."""
+        yield self.start
+        for _, result in session.history.walk(self.start.step + 1, session.state.step):
+            yield result.state
 
     def _took_too_long(self, session: Session, reached: int | None) -> bool:
         """In models with clocks."""
@@ -147,16 +160,26 @@ class Task:
             return False
         return bool(end.now - begun.now > horizon)
 
-    def _breaches(self, lines: Sequence[str]) -> Iterator[str]:
-        """What was done that is not allowed."""
-        for verb, times in Counter(line.split()[0] for line in lines).items():
-            if verb in FREE:
-                continue
-            limit = self.limits.get(BUDGET.get(verb, ""), 0)
+    def _overspent(self, lines: Sequence[str]) -> Iterator[str]:
+        """The faults that are not allowed, or not so often."""
+        faults = [line for line in lines if line.split()[0] not in FREE]
+        budgets = [_budget(line) for line in faults]
+        for line, budget in zip(faults, budgets, strict=True):
+            limit = self.limits.get(budget, 0)
             if limit == 0:
-                yield f"{verb} is not allowed"
-            elif limit is not None and times > limit:
-                yield f"{verb} was used {times} times, and {limit} is allowed"
+                yield f"not allowed: {line}"
+            elif limit is not None and budgets.count(budget) > limit:
+                yield f"it uses {budgets.count(budget)} {budget}, and the limit is {limit}"
+
+    def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
+        """What the search for the par never does, such as to end a round before its messages have
+        arrived.  Where there are traitors, only they forge."""
+        traitors = self.limits["traitors"] or self.start.world.corrupt
+        allowed = COUNTED if traitors else COUNTED | {"auth"}
+        last = session.state.step if reached is None else reached
+        for left in session.state.outside:
+            if self.start.step < left.step <= last and left.breach.assumption not in allowed:
+                yield f"step {left.step} is outside the model: {left.breach.what}"
 
 
 def _begun(file: ScenarioFile, script: bool = True) -> Session:
@@ -165,6 +188,13 @@ def _begun(file: ScenarioFile, script: bool = True) -> Session:
     for _ in playback.play(None if script else 0):
         pass
     return playback.session
+
+
+def _budget(line: str) -> str:
+    """The bound that limits this line; "" if none allows it.  Links copy a message only for its
+    own receiver."""
+    verb = line.split()[0]
+    return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
 
 
 def _is_move(line: str) -> bool:

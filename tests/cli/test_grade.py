@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenarios
+from playground.catalog.scenario import load
+from playground.session_search.grading import Grade, Task
 from tests.cli.conftest import Cli
 
 BEGIN = ["ask p1 Enter", "ask p2 Enter"]
@@ -35,11 +37,12 @@ def test_a_search_solves_each_challenge_in_as_many_moves_as_its_par(cli: Cli) ->
     [
         ([*BEGIN, *WIN], ""),
         ([*BEGIN, "deliver Request p2>p1", *WIN, "finish"], ""),
-        (BEGIN, "it does not come to this: mutual_exclusion is violated"),
+        (BEGIN, "the goal is not reached: mutual_exclusion is violated"),
         (WIN, "it can't be replayed: no Request p1>p2 is in flight; nothing is in flight"),
         ([*BEGIN[::-1], *WIN], "it does not begin as the challenge does"),
-        ([*BEGIN, "forge Reply p2>p1 time=1", *WIN], "forge was used 2 times, and 1 is allowed"),
-        ([*BEGIN, "crash p2", "recover p2", *WIN], "crash is not allowed"),
+        ([*BEGIN, "forge Reply p2>p1 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
+        ([*BEGIN, "edit m2 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
+        ([*BEGIN, "crash p2", "recover p2", *WIN], "not allowed: crash p2"),
         ([*BEGIN, "ask p2 Leave", *WIN], "nobody may be asked anything else"),
     ],
 )
@@ -57,3 +60,64 @@ def test_what_was_saved_in_no_challenge_needs_its_name(cli: Cli, tmp_path: Path)
     (tmp_path / "mine.toml").write_text(solution(*BEGIN, *WIN).replace("solves", "lesson"))
     assert "does not name a challenge; give one" in cli("grade", tmp_path / "mine.toml").err
     assert cli("grade", tmp_path / "mine.toml", "--challenge", "one_forged_yes").status == 0
+
+
+def graded(challenge: str, lines: str) -> Grade:
+    file = load(scenarios.find(challenge))
+    return Task(file).grade([*file.scenario.step[0].do, *lines.split("; ")])
+
+
+@pytest.mark.parametrize(
+    ("challenge", "lines", "why"),
+    [
+        ("silent_lieutenant", "tick; tick; tick", "2 messages late for the round"),
+        ("silent_lieutenant", "tick; edit m1 value=RETREAT; finish", "edited Order"),
+        ("missing_money", "deliver Marker p1>p2; finish", "reordering on a FIFO link"),
+        (
+            "short_memory",
+            "deliver m1; crash g; recover g amnesia; deliver *; deliver *",
+            "amnesia of g",
+        ),
+    ],
+)
+def test_a_solution_may_not_leave_the_model_in_other_ways_than_the_search(
+    challenge: str, lines: str, why: str
+) -> None:
+    grade = graded(challenge, lines)
+    assert grade.reached and grade.wrong.endswith(f"is outside the model: {why}")
+
+
+def test_time_may_pass_up_to_the_horizon() -> None:
+    lines = "advance 1; deliver m1; crash g; recover g; deliver *; deliver *"
+    assert graded("short_memory", lines) == Grade(6, 6, reached=True)
+
+
+def test_what_is_played_after_a_condition_was_met_does_not_count() -> None:
+    lines = "deliver *; deliver *; crash p1; deliver *; recover p1"
+    assert graded("nobody_left_to_tell", lines) == Grade(9, 6, reached=True)
+
+
+def test_a_damaged_file_and_an_unsolved_challenge_stand_out_in_the_table_of_a_class(
+    cli: Cli, tmp_path: Path
+) -> None:
+    (tmp_path / "ann.toml").write_text(solution(*BEGIN, *WIN)[:-9])
+    (tmp_path / "ben.toml").write_text(solution(*BEGIN, *WIN), encoding="utf-16", newline="\r\n")
+    (tmp_path / "cat.toml").write_bytes(scenarios.find("one_forged_yes").read_bytes())
+    ran = cli("grade", *sorted(tmp_path.glob("*.toml")))
+    assert ran.status == 2
+    assert [ran.out.count(f" {word} ") for word in ("unreadable", "solved", "proven")] == [1, 1, 1]
+
+
+def test_a_teachers_challenge_is_found_by_its_name_and_not_replaced_by_a_students_copy(
+    cli: Cli, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    task = scenarios.find("one_forged_yes").read_text()
+    Path("ann").mkdir()
+    Path("task.toml").write_text(task.replace("forgeries=1", "forgeries=0"))
+    Path("ann/task.toml").write_text(task)
+    saved = solution(*BEGIN, *WIN).replace('"challenges/one_forged_yes"', r"'C:\ann\task.toml'")
+    Path("ann/mine.toml").write_text(saved)
+    for options in ([], ["--challenge", "task.toml"]):
+        [result] = cli("grade", "ann/mine.toml", "--json", *options).json["results"]
+        assert result["why"].startswith("not allowed: forge")
