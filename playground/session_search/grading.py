@@ -14,14 +14,17 @@ from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
 from playground.core.programs import next_inputs
+from playground.core.step import Step, perform
 from playground.scripts.conditions import read as read_condition
 from playground.scripts.playback import Playback
 from playground.scripts.save import script
 from playground.session.session import Session
 from playground.session.state import State
+from playground.session.transitions import CrashInStep
 from playground.session_search.counterexample import follow
 from playground.session_search.search_request import BUDGETS, pursue, read, spelled, usual
 from playground.text.errors import BadInput
+from playground.values import Map, replace
 
 MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
 FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
@@ -109,7 +112,7 @@ class Task:
             return Grade(0, par, "it does not begin as the challenge does")
         reached = self._reached(session)
         done = script(session)[first:reached]
-        moves = sum(map(_is_move, done))
+        moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
         asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
         wrong = next(self._overspent(done), "") or next(self._outside(session, reached), "")
         if not all(_is_due(session, step) for step in asked):
@@ -200,6 +203,24 @@ def _budget(line: str) -> str:
 def _is_move(line: str) -> bool:
     """A crash in the middle of a step is one move with it."""
     return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
+
+
+def _crashes_after_all(session: Session, first: int, last: int) -> int:
+    """How many crashes "in the middle" of the steps after `first` let all effects happen.  Those
+    are plain crashes, and moves of their own."""
+    history, count = session.history, 0
+    for step, result in history.walk(first + 1, last):
+        again = isinstance(history.deed(step), CrashInStep)
+        before = history.at(step - 2 if again else step - 1).world
+        burnt = again or any(each.pid in before.fuses for each in result.step.node_steps)
+        if burnt and result.action is not None:
+            whole = perform(replace(before, fuses=Map()), result.action)
+            count += _effects(whole) == _effects(result.step)
+    return count
+
+
+def _effects(step: Step) -> int:
+    return sum(len(each.effects) for each in step.node_steps)
 
 
 def _is_due(session: Session, step: int) -> bool:

@@ -92,6 +92,11 @@ def test_time_may_pass_up_to_the_horizon() -> None:
     assert graded("short_memory", lines) == Grade(6, 6, reached=True)
 
 
+@pytest.mark.parametrize("crash", ["deliver m1; crash g after=2", "crash g after=2; deliver m1"])
+def test_a_crash_that_cuts_nothing_off_is_a_move_and_does_not_beat_the_par(crash: str) -> None:
+    assert graded("short_memory", f"{crash}; recover g; deliver *; deliver *")[:3] == (6, 6, "")
+
+
 def test_what_is_played_after_a_condition_was_met_does_not_count() -> None:
     lines = "deliver *; deliver *; crash p1; deliver *; recover p1"
     assert graded("nobody_left_to_tell", lines) == Grade(9, 6, reached=True)
