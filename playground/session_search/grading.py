@@ -220,7 +220,7 @@ def _crashes_after_all(session: Session, first: int, last: int) -> int:
 
 
 def _effects(step: Step) -> int:
-    return sum(len(each.effects) for each in step.node_steps)
+    return sum(1 for each in step.node_steps for _ in each.effects)
 
 
 def _is_due(session: Session, step: int) -> bool:

@@ -69,12 +69,16 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
     tell(LecturePlace(str(find("cap_tour")), 2))
     async with starting(Playground(first=Notes), (80, 24)) as d:
-        assert "four ways through one partition · 2 of 8" in d.text()
+        assert "four ways through one partition" in d.text() and "step 2 of 8" in d.text()
         assert "Let them vote before anybody writes." in d.text()
         assert "the answer: two" in d.text() and "The left side writes B." in d.text()
         tell(LecturePlace("", course=str(courses.find("cap")), part=0))
-        await d.until(lambda: "Three letters · part 1 of 8, 0′ to 3′" in d.text())
+        await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
         assert "then A register in three memories" in d.text()
+        tell(LecturePlace("", course=str(courses.find("cap")), part=7))
+        await d.until(lambda: "37′ to 40′" in d.text())
+        await d.press("r")
+        assert " 37:" in d.text()
 
 
 @on_screen

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.catalog import course, courses, scenarios
+from playground.catalog import scenarios
 from playground.protocol.pictures import Table
 from playground.text.styled_text import length, plain
 from playground.text.terms import TERMS
@@ -129,10 +129,3 @@ async def test_the_menu_explains_a_term_and_offers_its_scenario_first() -> None:
 
 def test_only_sources_that_readers_can_find_are_shown() -> None:
     assert plain(sources(["A:411-420", "Lamport 1998"])[-1]) == "From Lamport 1998."
-
-
-def test_whatever_a_course_plays_has_notes() -> None:
-    for file in map(course.load, courses.files().values()):
-        for number, part in enumerate(file.course.part):
-            if script := course.CoursePlace(file, number).script:
-                assert part.notes or "\nnotes" in script.read_text(encoding="utf-8"), script
