@@ -10,6 +10,7 @@ from playground.session.state import State
 from playground.session.verdicts import Word
 from playground.side_by_side.partition_status import Seat, Seating, phases, seating
 from playground.text.styled_text import Cell, Line, line, pad, plain, visible
+from playground.values import replace
 from playground.views.pictures import drawings, figure
 from playground.views.view import SIGNS, NodeView, node_view
 
@@ -20,6 +21,9 @@ PICTURE = 6
 """Rows that a picture may take from the nodes."""
 
 HEADS = "available? consistent?", "available? cons?", "avail cons"
+
+SHORT = 10
+"""Columns of a value that is read at a glance."""
 
 NAME = 10
 """Columns for the name of a side."""
@@ -33,18 +37,21 @@ def lane_lines(
     seats = seating(session)
     clients = {seat.who: seat for seat in seats.clients}
     served = [*_served([*past, seats], columns - NAME)]
-    lines = [
-        *served,
-        *verdicts(session),
-        (),
-        *([] if served else _picture(session, before, columns)),
-    ]
+    picture = [] if served else _picture(session, before, columns)
+    lines = [*served, *verdicts(session), (), *picture]
     for number, part in enumerate(seats.sides, start=1):
         if len(seats.sides) > 1:
             lines.append(line((f"═══ side {number} ═══", "warn")))
         first = sorted(part, key=lambda pid: pid not in clients)
-        lines += [_node(node_view(pid, before, session.state), clients.get(pid)) for pid in first]
+        for pid in first:
+            view = node_view(pid, before, session.state)
+            lines.append(_node(_briefly(view) if served or picture else view, clients.get(pid)))
     return lines
+
+
+def _briefly(view: NodeView) -> NodeView:
+    """Without the maps and logs, which a picture or the verdicts sum up."""
+    return replace(view, rows=tuple(row for row in view.rows if len(row.now) <= SHORT))
 
 
 def _picture(session: Session, before: State, columns: int) -> list[Line]:
@@ -69,7 +76,8 @@ def verdicts(session: Session) -> Iterator[Line]:
             yield line((f"{SIGNS[told]} ", tag), f"{', '.join(names)} ", (told, tag))
     holding = sum(word == "holds" for word in words.values())
     if holding:
-        yield line(("✓ ", "good"), f"{holding} safety propert{'y' if holding == 1 else 'ies'} hold")
+        counted = "1 property holds" if holding == 1 else f"{holding} properties hold"
+        yield line(("✓ ", "good"), counted)
 
 
 def _served(seatings: Iterable[Seating], columns: int) -> Iterator[Line]:
@@ -109,7 +117,9 @@ def _node(view: NodeView, seat: Seat | None) -> Line:
 def _changes(view: NodeView) -> Line:
     cells: list[str | Cell] = []
     for row in view.rows:
-        if row.was is not None:
+        if row.news:
+            cells.append((f"▸{row.name} {visible(row.news)} ", "now"))
+        elif row.was is not None:
             cells += [(f"▸{row.name} {visible(row.now)} ", "now"),
                       (f"← {visible(row.was)} ", "old")]  # fmt: skip
     return line(*cells)
@@ -134,5 +144,5 @@ def _asked(seat: Seat) -> Line:
 
 def lane_remark(session: Session) -> str:
     """What is in flight, and what was done that the theory does not assume."""
-    outside = ", ".join(session.outside()) or "-"
-    return f"{len(session.state.flights)} in flight · outside: {outside}"
+    outside = ", ".join(session.outside())
+    return f"{len(session.state.flights)} in flight" + (f" · outside: {outside}" if outside else "")

@@ -56,7 +56,7 @@ async def test_each_side_of_the_cut_is_told_available_and_consistent() -> None:
         assert "w1 Write B → ⊘ waits" in text and "c2 Read → B ✗ not" in text
         assert text.count("side 1    ✓ yes      ✗ no") == 2
         assert text.count("side 2    ✓ yes      ✓ yes") == 4
-        assert "narration · 5 of 8" in text and "ABD (CP): answered blocked" in text
+        assert "narration · 5 of 8" in text and "ABD (CP): w1, r1 wait" in text
         await go_on(d, 3)
         assert d.text().count("before    ✓ yes      ✓ yes") == 4
         assert d.text().count("after     ✓ yes      ✗ no") == 2
@@ -241,17 +241,19 @@ async def test_what_is_for_one_lane_only_is_told_so() -> None:
 
 @on_screen
 async def test_more_of_the_chosen_lane_is_seen_by_keys() -> None:
-    async with starting(beside(), (120, 34)) as d:
+    async with starting(beside(), (120, 24)) as d:
         await d.press("space")
-        assert "r2 r (0,0)" not in d.text()
-        await d.press("down", "down", "down", "down")
-        assert "r2 r (0,0)" in d.text()
-        await d.press("2", "1")
-        head = next(line for line in d.text().splitlines() if " w1  w2 " in line)
-        await d.press("ctrl+right")
-        assert head not in d.text().splitlines()
-        await d.press("ctrl+left", "up", "up", "up", "up")
-        assert head in d.text().splitlines()
+        assert " S5 t " not in d.text()
+        await d.press(*["down"] * 6)
+        assert " S5 t " in d.text()
+
+
+@on_screen
+async def test_diagrams_are_shown_only_where_all_their_nodes_fit() -> None:
+    async with starting(beside(), (120, 40)) as d:
+        assert "space-time" not in d.text()
+        await d.pilot.resize_terminal(200, 40)
+        await d.until(lambda: d.text().count("space-time") == 4)
 
 
 @on_screen
@@ -288,7 +290,7 @@ async def test_all_of_the_narration_is_in_sight_or_a_key_away(name: str) -> None
         assert screen.query_one("#lane-1 #state", LaneState).rows >= 4
         await d.pilot.resize_terminal(60, 16)
         await d.press("M", *["down"] * 9)
-        assert "did " in d.text()
+        assert "That was the whole script" in d.text()
 
 
 KEYS = sorted({k for a in COMPARE for k in a.keys.split(",")} - {"q", "ctrl+q", "m", "ctrl+p", "N"})

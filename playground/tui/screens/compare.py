@@ -18,6 +18,7 @@ from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.session_search.search_request import VERBS
 from playground.side_by_side.compare import HISTORY, SideBySide
+from playground.side_by_side.differences import differences
 from playground.side_by_side.lane_command import Turn
 from playground.text.errors import BadInput
 from playground.text.markdown import paragraphs
@@ -32,8 +33,10 @@ from playground.tui.session.story import asked, bright, failure, next_one, sourc
 from playground.tui.widgets.bars import Buttons, KeyBar, Title, TwoEnds
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lane import LaneState, LaneView
+from playground.tui.widgets.lines import FRAME
 from playground.tui.widgets.prose import Prose, StoryPane
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.canvas import Lanes
 
 if TYPE_CHECKING:
     from playground.catalog import course
@@ -118,20 +121,26 @@ class Compare(Screen[None]):
         small = columns < SMALL[0] or rows < SMALL[1]
         self.set_class(small, "-small")
         self.set_class(columns < max(LEAST * len(self._lanes), LEAST_BESIDE), "-alone")
-        self.set_class(rows >= TALL, "-tall")
+        self.set_class(rows >= TALL and self._diagrams_fit(columns), "-tall")
         self.set_class(rows >= TALLER, "-taller")
         sentence = f"{columns}x{rows} is too small to compare in; {SMALL[0]}x{SMALL[1]} is enough."
         self.query_one("#too-small", Prose).say([line(sentence)])
         self.call_after_refresh(self._arrange)  # when it is known how far lines are broken
 
+    def _diagrams_fit(self, columns: int) -> bool:
+        """One that shows only some of its nodes has arrows that lead nowhere."""
+        room = columns // len(self._lanes) - FRAME
+        drawn = (Lanes.fit(lane.session.world.rules.pids, room) for lane in self._lanes)
+        return self.has_class("-alone") or all(each.left + each.columns <= room for each in drawn)
+
     def _arrange(self) -> None:
         """What is told comes first, as far as it leaves some room to the lanes."""
-        story, differences = self.query_one("#story", Prose), self.query_one("#differences", Prose)
+        story, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
         if not story.columns:
             return  # there was no layout yet
         rows, told = self.size.height - BARS, self.query_one("#told")
         lanes = 0 if self.has_class("-told") else max(rows // 3, LEAST_LANE)
-        tale, differing = story.count() + FRAMED, differences.count() + FRAMED
+        tale, differing = story.count() + FRAMED, apart.count() + FRAMED
         if self.has_class("-alone"):  # one above the other
             tale = max(min(tale, rows - lanes - min(differing, LEAST_TOLD)), LEAST_TOLD)
             differing = max(min(differing, rows - lanes - tale), LEAST_TOLD)
@@ -190,8 +199,8 @@ class Compare(Screen[None]):
         told = [*map(bright, paragraphs(row.say)), *asked(self._questions)]
         if self.side_by_side.done == self.side_by_side.total:
             told += [line(("That was the whole script. ", "strong"), "Go on as you like.")]
-        done = comparison.step[row.number - 1].do
-        return [*told, line((visible(f"did {' · '.join(done)}"), "dim"))] if done else told
+        done = [each for each in comparison.step[row.number - 1].do if "$" not in each]
+        return [*told, line((visible(" · ".join(done)), "dim"))] if done else told
 
     def _differences(self) -> list[Line]:
         if not self.side_by_side.rows:
@@ -199,13 +208,7 @@ class Compare(Screen[None]):
         row = self.side_by_side.rows[-1]
         failed = [(name, e) for name, e in row.expectations if not e.ok]
         lines = [line((f"{visible(name)}: ", "strong"), *failure(e)) for name, e in failed]
-        if not row.differs:
-            first = next(iter(row.views.values()))
-            return [*lines, line(("They are alike: ", "strong"), visible(str(first)))]
-        return lines + [
-            line((f"{visible(name)}: ", "strong"), visible(str(view)))
-            for name, view in row.views.items()
-        ]
+        return [*lines, *differences(row)]
 
     # ---- what the user does
 

@@ -1,0 +1,43 @@
+"""Where the lanes of a comparison differ, in a line for each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from playground.side_by_side.compare import ComparisonRow, LaneSummary
+from playground.side_by_side.lane_view import TAGS
+from playground.text.styled_text import Cell, Line, line, visible
+from playground.views.view import at_once
+
+
+def differences(row: ComparisonRow) -> list[Line]:
+    """Verdicts that set the lanes apart; their outputs only where the verdicts do not."""
+    lanes = [*row.views.values()]
+    facts = [(*_verdicts(lane, lanes),) for lane in lanes]
+    if not row.differs:
+        return [_line("They are alike", (*facts[0], *_outputs(lanes[0])), "no output yet")]
+    nothing = "nothing is violated"
+    if len({*facts}) == 1:
+        facts, nothing = [_outputs(lane) for lane in lanes], "no output yet"
+    return [_line(name, told, nothing) for name, told in zip(row.views, facts, strict=True)]
+
+
+def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
+    if lane.broken:
+        yield f"{', '.join(lane.broken)} violated", "bad"
+    if waiting := lane.seating.waiting:
+        yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
+    for goal, word in () if lane.seating.totals else lane.goals:  # else clients stand for them
+        if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
+            yield f"{goal} {word}", TAGS.get(word, "bad")
+    for command in lane.refused:
+        yield f"refused: {command}", "refusal"
+
+
+def _outputs(lane: LaneSummary) -> tuple[Cell, ...]:
+    return tuple((f"{who} {what}", "") for who, what in at_once(lane.told))
+
+
+def _line(name: str, facts: Sequence[Cell], nothing: str) -> Line:
+    cells = [cell for text, tag in facts for cell in ((visible(text), tag), ("; ", "dim"))]
+    return line((f"{visible(name)}: ", "strong"), *cells[:-1] or [(nothing, "dim")])
