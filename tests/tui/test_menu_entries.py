@@ -89,3 +89,8 @@ def test_what_is_called_so_comes_first_then_whole_words() -> None:
 
 def test_each_term_has_a_scenario_that_shows_it() -> None:
     assert all(scenarios.exists(term.scenario) for term in TERMS.values())
+
+
+def test_the_lessons_of_a_protocol_come_before_those_that_only_mention_it() -> None:
+    distance = {book.name: book.distance("paxos") for book in books()}
+    assert distance["consensus/px_duel"] < distance["replication/mp_holes"]

@@ -83,19 +83,21 @@ class MenuEntry(Record):
         return all(word in text for word in words.lower().split())
 
     def distance(self, words: str) -> int:
-        """How far it is from what was meant: 0 if that is its whole name, 1 if every word is one of
-        its title or name, 2 if it begins one there, 3 if it is a word elsewhere, 4 if it is only a
-        part of one."""
-        wanted = _words(words)
-        if words.lower().strip() in (self.title.lower(), self.name.rpartition("/")[2]):
+        """How far it is from what was meant: 0 if that is its whole name, 1 that of its protocol, 2
+        if every word is one of its title or name, 3 if it begins one there, 4 if it is a word
+        elsewhere, 5 if it is only a part of one."""
+        wanted, whole = _words(words), words.lower().strip()
+        if whole in (self.title.lower(), self.name.rpartition("/")[2]):
             return 0
+        if whole == self.protocol.rpartition("/")[2]:
+            return 1
         named = _words(f"{self.title} {self.name.replace('_', ' ')}")
         told = named | _words(f"{self.about} {self.more}")
         if wanted <= named:
-            return 1
-        if all(any(each.startswith(word) for each in named) for word in wanted):
             return 2
-        return 3 if wanted <= told else 4
+        if all(any(each.startswith(word) for each in named) for word in wanted):
+            return 3
+        return 4 if wanted <= told else 5
 
 
 def _words(text: str) -> set[str]:
