@@ -191,9 +191,9 @@ def _entries(notation: str) -> list[str]:
     return [*found, rest]
 
 
-_WORD = re.compile(r"\s*(?:,+|(?:\([^\s()]*\)|[^\s,])+?(?:,+|(?<=\)):|(?=\s|$)))")
-"""What stays in one line if it can: up to a blank or a comma, but "(c,l1)" is not cut in two, and
-what it maps to may stand below it."""
+_WORD = re.compile(r"\s*(?:,+|(?:\([^\s()]*\)|\(\d+, \w+\)|[^\s,])+?(?:,+|(?<=\)):|(?=\s|$)))")
+"""What stays in one line if it can: up to a blank or a comma, but "(c,l1)" and "(1, p2)" are not
+cut in two, and what they map to may stand below them."""
 
 
 def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:

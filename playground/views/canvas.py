@@ -27,7 +27,7 @@ class Lanes(Record):
         very many nodes.  `last` is the last step."""
         digits = max(len(str(last)), 4)
         room = columns - digits - 3
-        pitch = min(max((room * 2 // 3) // max(len(pids), 1), 6), 14)
+        pitch = min(max((room * 2 // 3) // max(len(pids), 1), GOOD_PITCH), 14)
         if pitch * len(pids) + LEAST_NOTE > room:
             pitch = min(pitch, max((room - LEAST_NOTE) // len(pids), LEAST_PITCH))
         return cls(tuple(pids), pitch, digits, tight=room - pitch * len(pids) < GOOD_NOTE)
@@ -59,8 +59,8 @@ class Lanes(Record):
         return line(" " * self.left, (names, "name"))
 
 
-LEAST_PITCH = 4
-"""Columns between the lanes of very many nodes."""
+LEAST_PITCH, GOOD_PITCH = 4, 6
+"""Columns between the lanes of very many nodes, and those that have room for a message's id."""
 
 LEAST_NOTE, GOOD_NOTE = 24, 32
 """Columns beside the lanes that they give way to, and that are enough for most notes."""

@@ -32,7 +32,7 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
 )
-from playground.text.styled_text import Cell, Line, clip_line, length, line
+from playground.text.styled_text import Cell, Line, clip_line, length, line, width
 from playground.views.canvas import Canvas, Lanes
 from playground.views.view import at_once, refuses, say
 
@@ -219,8 +219,7 @@ def diagram_line(
 ) -> Line:
     """The row of one step; `now` is the step where the session is, `order` how this step stands to
     the chosen one, and `clock` is shown if it is given, unless no process took part.  What can't be
-    read of it in so many columns is told by an ellipsis, and gives way to the mark of the
-    present."""
+    read of it in so many columns is told by an ellipsis."""
     event = moment.event
     here, future = event.n == now, event.n > now
     number = line(
@@ -242,10 +241,17 @@ def diagram_line(
     shown = clock is not None and any(clock)
     vector: Cell = (f"[{' '.join(map(str, clock or ()))}] " if shown else "", "code")
     drawn = canvas.cells(future, canvas.drawn if lanes.tight else lanes.columns)
-    whole = line(*number, *drawn, " ", vector, *alarm, late, note)
-    beside = columns - length((*number, *drawn)) - 1
-    end: Line = (NOW,) if here and beside > length((NOW,)) else ()
-    return line(*(clip_line(whole, columns - length(end)) if beside > 0 else whole), *end)
+    head = line(*number, *drawn, " ", vector, *alarm, late)
+    whole = line(*head, (_whole_parts(note[0], columns - length(head)), note[1]))
+    if here and length((*whole, NOW)) <= columns:
+        return *whole, NOW
+    return clip_line(whole, columns) if length((*number, *drawn)) + 1 < columns else whole
+
+
+def _whole_parts(note: str, columns: int) -> str:
+    """Without the list of what was sent, if only its first letters would be left."""
+    rest, _, last = note.rpartition(" · ")
+    return rest if rest and last.startswith("sends ") and width(note) > columns else note
 
 
 def _gutter(moment: DiagramStep) -> Cell:
@@ -268,8 +274,8 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
         parts.insert(0, event.command)
+    for who, told in at_once((pid, say(output)) for pid, output in event.told):
+        parts.append(f"{who} {'output' if ',' in who else 'outputs'} {told}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
         parts.append(event.sends)
-    for who, told in at_once((pid, say(output)) for pid, output in event.told):
-        parts.append(f"{who} {'tell' if ',' in who else 'tells'} {told}")
     return " · ".join(parts)

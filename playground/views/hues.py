@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator
+from typing import Literal, get_args, get_origin
 
+from playground.catalog.catalog import ProtocolFile
+from playground.protocol import Input
+from playground.text.notation import fields_of
 from playground.text.styled_text import HUES, Cell, Line
 
 GIVEN = re.compile(r'(ask|forge|edit) (\S+) .*?\b(?:value|command|order|body|m)=("[^"]+"|[\w-]+)')
@@ -44,6 +48,17 @@ class Hues:
         self._compile()
         return True
 
+    def complete(self, protocol: ProtocolFile) -> None:
+        """Where a value is one of a few, such as ATTACK, the others get a colour, too: a traitor
+        may bring them into play without a command."""
+        inputs = (event for event in protocol.events.values() if issubclass(event, Input))
+        for kind in (kind for event in inputs for kind in fields_of(event).values()):
+            choices = [each for each in get_args(kind) if isinstance(each, str)]
+            if get_origin(kind) is Literal and self._values.keys() & choices:
+                for value in choices:
+                    self._values.setdefault(value, HUES[len(self._values) % len(HUES)])
+                self._compile()
+
     def _compile(self) -> None:
         ballot = rf"\(\d+, ?(?P<leader>{_any(self._leaders)})\)"
         words = _any(self._values)
@@ -63,7 +78,7 @@ class Hues:
     def _painted(self, cell: Cell, prose: bool) -> Iterator[Cell]:
         text, tag = cell
         at = 0
-        if tag in MARKED:
+        if tag in MARKED or (prose and tag == "kind"):
             for match in (self._prose if prose else self._exact).finditer(text):
                 if match.start() > at:
                     yield text[at : match.start()], tag

@@ -156,7 +156,7 @@ def _stopped(
 def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tuple[str, ...]]:
     effects = [f"{c.field}: {c.brief}" for c in event.changes]
     effects += [_sends(f.envelope) for f in event.sent]
-    effects += [f"tells {say(output)}" for _, output in event.told]
+    effects += [f"outputs {say(output)}" for _, output in event.told]
     effects += [event.note] if event.note else []
     if not effects:
         effects = [NOTHING]

@@ -127,20 +127,26 @@ class NodeViews:
             *(now.told, new.fuses, new.corrupt, new.time),
         )
         last = session.history.at(max(now.step - 1, 0)).world
-        views = [self._view(pid, before, now, last, rest) for pid in new.rules.pids]
+        moved = _moved(last, new)
+        views = [self._view(pid, before, now, pid in moved, rest) for pid in new.rules.pids]
         return views, {pid: down_since(session.history, pid) for pid in sorted(new.down)}
 
     def _view(
-        self, pid: Pid, before: State, now: State, last: World, rest: tuple[object, ...]
+        self, pid: Pid, before: State, now: State, moved: bool, rest: tuple[object, ...]
     ) -> NodeView:
         old, new = before.world.nodes[pid], now.world.nodes[pid]
         up = pid not in now.world.down
-        moved = last.nodes[pid] is not new or (pid not in last.down) != up
         of = old, new, up, moved, *rest
         known = self._known.get(pid)
         if known is None or not all(map(is_, known[0], of)):
             known = self._known[pid] = of, node_view(pid, before, now, moved)
         return known[1]
+
+
+def _moved(last: World, now: World) -> set[Pid]:
+    """The nodes that a step was about.  The end of a round is about none in particular."""
+    changed = {pid for pid in now.rules.pids if last.nodes[pid] is not now.nodes[pid]}
+    return (changed if len(changed) <= 2 else set()) | (last.down ^ now.down)
 
 
 def rows(node: Role, before: Role | None = None) -> list[VariableRow]:
@@ -336,7 +342,15 @@ def judged(row: PropertyRow) -> str:
         return "BUG: every assumption of the model held"
     if not row.left:
         return "not a bug: this model does not promise it"
-    return f"not a bug: the model excludes {', '.join(row.left)}"
+    return f"not a bug: the model excludes {', '.join(map(_excluded, row.left))}"
+
+
+def _excluded(breach: str) -> str:
+    """ "2 traitors > 1" in words."""
+    faults, _, bound = breach.rpartition(" > ")
+    if not (faults[:1].isdigit() and bound.isdigit()):
+        return breach
+    return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
 
 
 def badges(possible: Sequence[str]) -> Line:

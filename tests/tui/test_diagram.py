@@ -94,7 +94,7 @@ async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
         diagram = d.play.query_one(SpaceTime)
         await d.pilot.click(diagram, offset=(2, diagram.outer_size.height - 1))
         assert d.step == 0
-        assert d.text().splitlines()[-4].startswith("╰─●")
+        assert "╰─●" in d.text().splitlines()[-4]
 
 
 @on_screen

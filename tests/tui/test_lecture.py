@@ -80,14 +80,14 @@ async def test_a_question_stays_large_however_many_vote() -> None:
 
 @on_screen
 async def test_a_question_is_large_also_above_choices_too_long_for_that() -> None:
-    async with playing("commit/tpc_veto", (120, 30)) as d:
+    async with playing("px_happy", (100, 30)) as d:
         await d.press("L")
         while not lecture(d).story.open:
             await d.press("space")
-        assert written_large(d, "Two of three vote yes. May")
+        assert written_large(d, "From which moment", MEDIUM)
         narration = d.app.screen.query_one(Narration)
-        [(rows, columns, _), (below, _, number)] = narration.places()
-        assert "yes, a majority is enough" in d.text() and below[0] == rows[-1] + 1
+        [(rows, columns, _), (below, _, number), *_] = narration.places()
+        assert "when p1 has sent its commands" in d.text() and below[0] == rows[-1] + 1
         await d.pilot.click(narration, offset=(columns[len(columns) // 2], below[0]))
         assert lecture(d).story.votes == {number: 1}
 

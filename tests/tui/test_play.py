@@ -397,7 +397,7 @@ async def test_a_click_selects_a_node_and_faults_mean_it() -> None:
 @on_screen
 async def test_the_log_opens_at_its_end() -> None:
     async with playing() as d:
-        await d.press(*["s"] * 12, "l")
+        await d.press("space", *["s"] * 12, "l")
         log = d.play.query_one(Log)
         assert log.scroll_offset.y == log.max_scroll_y > 0
         await d.pilot.resize_terminal(120, 38)
@@ -409,7 +409,7 @@ async def test_the_log_opens_at_its_end() -> None:
 async def test_where_nothing_is_in_flight_the_timers_are_told_as_in_the_panes() -> None:
     async with playing("detectors/fd_partition") as d:
         await d.press("space")
-        assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12, p1 " in d.text()
+        assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.text()
 
 
 @on_screen

@@ -28,7 +28,12 @@ do = [
 @on_screen
 async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sight() -> None:
     async with playing(size=(80, 24), until=None) as d:
-        for sight in ("p2's requests are faster", "╭ a3 acceptor", "13   │", "14   │"):
+        for sight in (
+            "p2's requests are faster",
+            "a3 acceptor  learned -  ■▸promised (1,p2)",
+            "13   │",
+            "14   │",
+        ):
             assert sight in d.text()
         for key, sight in (
             ("1", "p1 proposer"),
@@ -205,3 +210,26 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
         assert "space shows the answer" in d.text() and "what m1 would do" in d.text()
         await d.press("space", "3", "up")
         assert "─ step 9 ─" in d.text()
+
+
+@on_screen
+async def test_the_diagram_stands_beside_the_messages_where_its_lanes_fit() -> None:
+    async with playing(until=None) as d:
+        panes = [d.play.query_one(f"#{name}") for name in ("queue", "effect", "diagram")]
+        for size, beside in (((120, 40), True), ((200, 60), True), ((110, 40), False)):
+            await d.pilot.resize_terminal(*size)
+            await d.pilot.pause()
+            assert (panes[0].region.y == panes[2].region.y) == beside
+            assert all(pane.parent.region.contains_region(pane.region) for pane in panes)
+    async with playing("pbft_equivocate") as d:
+        assert d.play.query_one("#diagram").region.width == 120
+
+
+@on_screen
+async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -> None:
+    async with playing("om1_n4_commander", until=None) as d:
+        await d.command("tick")
+        assert "just now" not in d.text() and "▸r" in d.text()
+    async with playing("om1_n3", until=5) as d:
+        assert d.play.hues.paint((("RETREAT", ""),)) == (("RETREAT", "hue2"),)
+        assert "excludes 1 traitor (it allows none here)" in d.text()

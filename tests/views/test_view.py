@@ -304,15 +304,15 @@ def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
     chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     long, short = (plain(diagram_line(lanes, chronicle[n], 0, columns=119)) for n in (1, 2))
     assert "● Propose so… │" in long and " ask p1 Propose value=somethin" in long
-    assert len(long) == 119 and long.endswith("…")  # which says that there is more
+    assert long.endswith("value=something_long") and short.endswith("sends m4 m5 m6")
     assert "● Propose B   │" in short and "ask p2" not in short
 
 
-def test_what_a_step_says_gives_way_to_the_mark_of_the_present() -> None:
+def test_the_mark_of_the_present_gives_way_to_what_a_step_says() -> None:
     session = paxos("ask p1 Propose value=A")
     lanes = Lanes.fit(session.world.rules.pids, 80)
     row = plain(diagram_line(lanes, StepLog(session)[1], 1, columns=80))
-    assert len(row) == 80 and row.endswith("…  ◀ now")
+    assert row.startswith("▸") and row.endswith("ask p1 Propose value=A")
 
 
 def test_the_chronicle_follows_the_line_when_it_branches() -> None:

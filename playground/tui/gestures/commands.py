@@ -175,7 +175,7 @@ class Commands(Part):
             return None
         more = next(suggest.completions(self.play.game.session, typed), "")
         if len(words) > 1 and more:  # better than an example from another protocol
-            return f"{typed!r} is not all; here it may be {more!r}"
+            return f"{typed!r} is incomplete; try {more!r}"
         return error.sentence
 
     def run_until(self, wanted: str) -> str | None:

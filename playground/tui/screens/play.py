@@ -91,7 +91,7 @@ class Play(Screen[None]):
             *(self.messages, self.faults, self.times, self.searching, self.auto),
             *(ScriptGestures(self), ViewGestures(self)),
         )
-        self.panes = PlayLayout(self, self.story)
+        self.panes = PlayLayout(self, self.story, game.session.world.rules.pids)
         self._shown: State | None = None
         self._words: dict[str, Word] = {}
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
@@ -112,19 +112,23 @@ class Play(Screen[None]):
 
     def compose(self) -> ComposeResult:
         session = self.game.session
+        # Before the panes are there, so that they are styled only once.
+        beside = self.panes.diagram_fits_beside(self.app.size.width)
+        self.set_class(beside, "-columns", update=False)
         yield Title()
         yield Tabs()
         with Ground(id="top"):
             yield StoryPane(self.story.heading)
             yield PicturePane(session)
         yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
-        with Ground(id="middle"):
-            yield Queue(session.state)
-            yield Prose(id="effect", indent=2, title="what it would do")
-        with Ground(id="bottom"):
-            yield SpaceTime(session)
-            yield Prose(id="moment", indent=3)
-            yield Log()
+        with Ground(id="lower"):
+            with Ground(id="middle"):
+                yield Queue(session.state)
+                yield Prose(id="effect", indent=2, title="what it would do")
+            with Ground(id="bottom"):
+                yield SpaceTime(session)
+                yield Prose(id="moment", indent=3)
+                yield Log()
         yield PropertyBar()
         yield TwoEnds(id="last")
         model = session.world.rules.model

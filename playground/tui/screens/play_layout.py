@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from textual.screen import Screen
 
+from playground.protocol import Pid
 from playground.text.styled_text import line
 from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.bars import TABBED, Tabs
@@ -14,6 +16,7 @@ from playground.tui.widgets.lines import FRAME
 from playground.tui.widgets.nodes import LEAST, Nodes
 from playground.tui.widgets.picture import PicturePane
 from playground.tui.widgets.prose import Prose
+from playground.views.canvas import GOOD_PITCH, Lanes
 
 SMALL = (60, 16)
 TAB_OF = {**{name: name for name in Tabs.NAMES}, "effect": "queue", "log": "diagram"}
@@ -34,16 +37,20 @@ BARS = 4
 """Lines around the panes, without the tabs."""
 
 WIDE = 160
-"""Columns from which the log stands beside the diagram."""
+"""Columns from which the log is shown as well as the diagram."""
+
+MESSAGES, LEAST_MESSAGES = 45, 54
+"""Percent of the columns that the messages have beside the diagram, and how many they need."""
 
 
 class PlayLayout:
     """Panes have their places by the size of the screen.  The narration gets the room that it
     needs, then the nodes; the others share the rest."""
 
-    def __init__(self, screen: Screen[None], story: ScriptStory) -> None:
+    def __init__(self, screen: Screen[None], story: ScriptStory, pids: Sequence[Pid]) -> None:
         self._screen = screen
         self._story = story
+        self._pids = pids
         self._keys_at = ""  # the pane with the keys, also while the screen is too small
         self.alone = ""
         """The pane that is all that is shown, if it is one."""
@@ -62,6 +69,7 @@ class PlayLayout:
         if tabbed or wide or self.alone:
             self._read_other_places()
         fits = {"-small": small, "-tabbed": tabbed, "-wide": wide, "-alone": bool(self.alone)}
+        fits["-columns"] = not (tabbed or self.alone) and self.diagram_fits_beside(columns)
         screen.update_classes(fits | {f"-alone-{name}": name == self.alone for name in PANES})
         sentence = f"{columns}x{rows} is too small to play in; {SMALL[0]}x{SMALL[1]} is enough."
         screen.query_one("#too-small", Prose).say([line(sentence)])
@@ -70,6 +78,11 @@ class PlayLayout:
         elif began_small and not small and self._keys_at in TAB_OF:
             screen.call_after_refresh(screen.query_one(f"#{self._keys_at}").focus)
         self.share()
+
+    def diagram_fits_beside(self, columns: int) -> bool:
+        messages = columns * MESSAGES // 100
+        lanes = Lanes.fit(self._pids, columns - messages - FRAME)
+        return messages >= LEAST_MESSAGES and lanes.pitch >= GOOD_PITCH
 
     def _read_other_places(self) -> None:
         """That takes time, which most screens can do without."""
@@ -117,7 +130,7 @@ class PlayLayout:
         picture = self._screen.query_one(PicturePane)
         beside = picture.display and not tabbed
         columns = (columns // 2 if beside else columns) - FRAME
-        usual = max(self._story.longest(columns), len(picture.whole) if beside else 0)
+        usual = max(self._story.longest(columns), len(picture.whole) if beside else 0, room // 8)
         needed = story.takes(self._story.needed(), columns)
         return min(max(min(usual, room * 3 // 10), needed) + EDGES, room // 2)
 

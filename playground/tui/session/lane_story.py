@@ -18,6 +18,8 @@ class LaneStory(Questions):
         super().__init__()
         self._lanes = side_by_side
         self.hues = Hues(_commands(side_by_side.comparison))
+        for session in side_by_side.sessions.values():
+            self.hues.complete(session.protocol)
 
     def told(self) -> list[Line]:
         """The narration of the present step alone; before the first one, what it is all about."""

@@ -46,6 +46,7 @@ class OpenSession:
         script = playback.scenario.step if playback else ()
         past = session.past(range(1, min(session.state.step, EARLY) + 1))
         self.hues = Hues((*(do for step in script for do in step.do), *(e.command for e in past)))
+        self.hues.complete(session.protocol)
 
     @classmethod
     def open(cls, name: str, until: int | None = None) -> OpenSession:
@@ -65,6 +66,7 @@ class OpenSession:
         for line in workload(session):
             session.say(line)
             game.hues.hear(line)
+        game.hues.complete(session.protocol)
         return game
 
     def _go_to(self, number: int) -> None:

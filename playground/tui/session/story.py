@@ -217,7 +217,7 @@ class ScriptStory(Questions):
             (f"{key_of('deliver')} ", "key"),
             "delivers, ",
             (f"{key_of('help')} ", "key"),
-            "tells all keys.",
+            "lists all keys.",
         )
         return [hint, (), *lines]
 

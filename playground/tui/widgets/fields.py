@@ -50,6 +50,22 @@ def field_lines(
     return body
 
 
+def fields_in_line(rows: Sequence[VariableRow], columns: int, up: bool) -> Line:
+    """As many of the most important variables as fit, and how many others there are."""
+    cells: list[str | Cell] = []
+    for count in range(len(rows), 0, -1):
+        cells = []
+        for row in _most_important(rows, count, columns):
+            tag = "now" if row.was is not None else "" if up else "dim"
+            marks = [mark for mark in _marks(row) if mark[0] != " "]
+            value = row.news or _brief(row.now)
+            cells += [" ", *marks, (f"{row.name} ", tag or "dim"), (value, tag), " "]
+        cells += [(f" {len(rows) - count} more", "dim")] * (count < len(rows))
+        if length(line(*cells)) <= columns:
+            break
+    return line(*cells)
+
+
 def telling(rows: Sequence[VariableRow], columns: int, room: int) -> Sequence[VariableRow]:
     """Empty variables, the last ones first, make room for what has just come to a collection."""
     news = sum(
@@ -131,11 +147,11 @@ def _row(row: VariableRow, names: int, columns: int, up: bool) -> list[Line]:
 
 
 def _valued(head: Line, values: Sequence[Cell], columns: int) -> list[Line]:
-    """The values beside the name; or below it, if they take fewer lines there."""
+    """The values beside the name; or below it, if they take fewer lines there or stay whole."""
     margin = length(head)
     beside = _wrapped(values, max(columns - margin, 4))
     below = _wrapped(values, columns - MARGIN)
-    if len(below) + 1 < len(beside):
+    if len(below) + 1 < len(beside) or len(below) == len(values) < len(beside):
         return [head, *(line(" " * MARGIN, part) for part in below)]
     return [head + line(beside[0]), *(line(" " * margin, part) for part in beside[1:])]
 

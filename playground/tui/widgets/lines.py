@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from rich.cells import cell_len
 from rich.segment import Segment
@@ -34,7 +34,9 @@ from playground.text.styled_text import (
     word_at,
 )
 from playground.tui.widgets.scrolling import Scrolling
-from playground.views.hues import Hues
+
+if TYPE_CHECKING:
+    from playground.views.hues import Hues
 
 CACHED = 4096
 

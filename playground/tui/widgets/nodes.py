@@ -15,11 +15,10 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from playground.protocol import Pid
-from playground.text.styled_text import Cell, Line, clip, clip_line, length, line, width
-from playground.tui.widgets.fields import field_lines, telling, whole_fields
 from playground.tui.widgets.ground import Ground
 from playground.tui.widgets.lines import Lines
-from playground.views.view import NodeView, VariableRow
+from playground.tui.widgets.node_lines import full_height, pane_lines
+from playground.views.view import NodeView
 
 WIDE = 22
 """Columns that a pane needs to be good to read."""
@@ -56,9 +55,7 @@ class NodePane(Lines, can_focus=False):
         usual = max(len(self.view.rows) + 3, 6) if self.view.rows else LEAST
         seen, tallest = self._tallest.get(columns, (None, usual))
         if seen is not self.view:
-            whole = whole_fields(self.view.rows, columns - 3, self.view.up)
-            timers = _packed(_timers(self.view), columns - 3, len(self.view.timers) + 1)
-            tallest = max(tallest, 2 + len(whole) + len(timers))
+            tallest = max(tallest, full_height(self.view, columns))
             self._tallest[columns] = self.view, tallest
         return min(tallest, usual + growth)
 
@@ -136,6 +133,10 @@ class Nodes(Ground, can_focus=True):
         while sum(heights) > most and max(heights) > LEAST:
             spare = (i for i, height in enumerate(heights) if height > LEAST)
             heights[max(spare, key=lambda i: (minor[i], heights[i], i))] -= 1
+        cramped = len(rows) > 1 and min(heights) == LEAST and most < (LEAST + 1) * len(rows)
+        if cramped and len(self.panes) <= sum(heights) + 1:
+            # Two of three lines would be frames: a line for each node says more.
+            rows, heights = [[pane] for pane in self.panes], [1] * len(self.panes)
         self._place(rows)
         self.styles.grid_rows = " ".join(map(str, heights))
         return sum(heights)
@@ -235,142 +236,3 @@ def _evenly(panes: list[NodePane], most: int) -> list[list[NodePane]]:
     rows = -(-len(panes) // max(most, 1))
     across = -(-len(panes) // rows)
     return [panes[i : i + across] for i in range(0, len(panes), across)]
-
-
-# ---- one pane as lines
-
-CALM = {"now": "strong", "old": "dim"}
-"""What an earlier step of the same command changed is marked, but less than what the last did."""
-
-
-def pane_lines(
-    view: NodeView,
-    columns: int,
-    rows: int,
-    since: int | None = None,
-    selected: bool = False,
-    whole: bool = False,
-) -> list[Line]:
-    """The frame and what is in it, in exactly so many columns and rows; also what never changes, if
-    it is to be the `whole`."""
-    if columns < 6 or rows < 2:
-        return []
-    tag = "now" if view.moved else "focus" if selected else "frame" if view.up else "dim"
-    side = "│" if view.up else "┊"
-    inside = columns - 3  # its first columns are for marks, so it needs no margin on the left
-    body, hidden = _body(view, inside, rows - 2, view.constants if whole else ())
-    lines = [_top(view, columns, tag, selected)]
-    for cells in body:
-        inner = clip_line(cells, inside)
-        blank = " " * (inside - length(inner))
-        lines.append(line((side, tag), *inner, (f"{blank} {side}", tag)))
-    lines.append(_bottom(view, columns, tag, since, hidden))
-    return lines
-
-
-def _top(view: NodeView, columns: int, tag: str, selected: bool) -> Line:
-    state: list[Cell] = []
-    if not view.up:
-        state = [(" ✖ DOWN", "bad")]
-    elif view.corrupt:
-        state = [(" ☠ corrupt", "bad")]
-    elif view.fuse is not None:
-        whole, brief = f" ✂ crash after {view.fuse}", f" ✂ after {view.fuse}"
-        fits = width(view.pid) + width(whole) <= columns - 5
-        state = [(whole if fits else brief, "warn")]
-    room = columns - 5 - length(tuple(state)) - width(view.pid)
-    role: Cell = (clip(f" {view.role}", max(room, 0)), "" if view.up else "dim")
-    title = clip_line(line((view.pid, "name"), role, *state), columns - 5)
-    rule = "─" * (columns - 4 - length(title))
-    return line((f"╭{'▶' if selected else ' '}", tag), *title, (f" {rule}╮", tag))
-
-
-def _bottom(view: NodeView, columns: int, tag: str, since: int | None, hidden: int) -> Line:
-    more = f"{hidden} more" if hidden else ""
-    told: list[str] = [more] if more else []
-    if view.moved:
-        both = [f"just now · {more}", f"now · {more}"] if more else []
-        told = [*both, "just now", "now"]
-    elif since is not None:
-        told = [f"down since {since}", f"since {since}"]
-    outcome = [f" {text} " for text in (view.outcome, view.since) if text]
-    right = next((text for text in outcome if width(text) <= columns - 4), "".join(outcome[-1:]))
-    right = clip(right, columns - 4)
-    room = columns - 4 - width(right)
-    left = next((f" {text} " for text in told if len(text) + 2 <= room), "")
-    rule = "─" * (columns - 4 - width(left) - width(right))
-    remark = left, "dim" if tag == "frame" else tag
-    return line(("╰─", tag), remark, (rule, tag), (right, "good"), ("─╯", tag))
-
-
-def _body(
-    view: NodeView, columns: int, rows: int, constants: Sequence[VariableRow]
-) -> tuple[list[Line], int]:
-    """So many lines, and how many variables had no room."""
-    timed = bool(view.clock or view.timers)
-    own = timed and (rows > 1 or not view.rows)  # have timers a line of their own?
-    room = rows - own
-    shown = telling(view.rows, columns, room)
-    body = field_lines(shown, columns, room, view.up, constants)
-    body = body if view.moved else [tuple((t, CALM.get(tag, tag)) for t, tag in b) for b in body]
-    below = _timer_lines(view, columns, 1 + room - len(body)) if own else []
-    body += [()] * (rows - len(body) - len(below))
-    if view.timers and not own and body:
-        [told] = _timer_lines(view, columns, 1)
-        body[-1] = _beside(body[-1], told, columns)
-    return body + below, len(view.rows) - min(len(shown), max(room, 0))
-
-
-def _beside(cells: Line, timers: Line, columns: int) -> Line:
-    """The timers at the end of the only line, or at least a sign that there are some."""
-    for told in (timers, (("◷", "warn"),)):
-        if length(cells) + 1 + length(told) <= columns:
-            return line(*cells, " " * (columns - length(cells) - length(told)), *told)
-    return cells
-
-
-def _timer_lines(view: NodeView, columns: int, most: int) -> list[Line]:
-    """Clock and timers in at most so many lines; where one is not enough for all, the clock is the
-    first to give way: the title tells the time, too."""
-    parts = _timers(view)
-    if most == 1 and view.clock and view.timers and length(_joined(parts)) > columns:
-        parts = parts[1:]
-    return _packed(parts, columns, most)
-
-
-def _timers(view: NodeView) -> list[Line]:
-    """What the clock shows, and each timer."""
-    found: list[Line] = [line((view.clock, "dim"))] if view.clock else []
-    for timer in view.timers:
-        sign, tag = ("now", "now") if timer.new else ("warn", "")
-        found.append(line(("◷ ", sign), (timer.brief, tag)))
-    return found
-
-
-def _packed(parts: Sequence[Line], columns: int, most: int) -> list[Line]:
-    """Side by side as far as they go, in at most so many lines; the last says how many more there
-    are."""
-    lines: list[list[Line]] = []
-    for index, part in enumerate(parts):
-        if lines and length(_joined((*lines[-1], part))) <= columns:
-            lines[-1].append(part)
-        elif len(lines) < most:
-            lines.append([part])
-        else:
-            lines[-1] = _and_more(lines[-1], len(parts) - index, columns)
-            break
-    return [_joined(each) for each in lines]
-
-
-def _and_more(parts: list[Line], missing: int, columns: int) -> list[Line]:
-    """As many of them as leave room to say how many are missing; or the first, and that there are
-    others."""
-    for kept in range(len(parts), 0, -1):
-        told = [*parts[:kept], line((f"+{missing + len(parts) - kept}", "dim"))]
-        if length(_joined(told)) <= columns:
-            return told
-    return [line(*parts[0], ("…", "dim"))]
-
-
-def _joined(parts: Sequence[Line]) -> Line:
-    return tuple(cell for part in parts for cell in (*part, ("  ", "")))[:-1]
