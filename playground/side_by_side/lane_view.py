@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Iterator
 
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Word
 from playground.side_by_side.partition_status import Seat, Seating, phases, seating
-from playground.text.styled_text import Cell, Line, line, pad, plain, visible
+from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.values import replace
-from playground.views.pictures import drawings, figure
+from playground.views.pictures import drawings, figure, is_cut
 from playground.views.view import SIGNS, NodeView, node_view
 
 TAGS = {"reached": "good", "holds": "good", "open": "warn"}
@@ -58,8 +57,7 @@ def _picture(session: Session, before: State, columns: int) -> list[Line]:
     """The first one of the protocol, if it has room without being cut."""
     first = drawings(session, before, session.state)[:1]
     lines = [row for now, then in first for row in figure(now, then, columns)]
-    cut = any(re.search(r"\w…|… ", plain(row)) for row in lines)
-    return [*lines, ()] if 1 < len(lines) <= PICTURE and not cut else []
+    return [*lines, ()] if 1 < len(lines) <= PICTURE and not is_cut(lines) else []
 
 
 def verdicts(session: Session) -> Iterator[Line]:

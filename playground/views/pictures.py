@@ -5,6 +5,7 @@ What was not there at an earlier moment is marked as new.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate, zip_longest
 from math import inf
@@ -40,6 +41,11 @@ def drawings(session: Session, before: State, state: State) -> Drawings:
 def stacked(pictures: Drawings, columns: int) -> list[Line]:
     """One below the other."""
     return [row for now, then in pictures for row in ((), *drawn(now, then, columns))][1:]
+
+
+def is_cut(lines: Iterable[Line]) -> bool:
+    """Have words or columns been left out?  An operation that goes on ends in an ellipsis, too."""
+    return any(re.search(r"\w…|… \d", plain(row)) for row in lines)
 
 
 def unfolded(pictures: Drawings, columns: int) -> Drawings:

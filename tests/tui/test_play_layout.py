@@ -30,7 +30,7 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sig
     async with playing(size=(80, 24), until=None) as d:
         for sight in (
             "p2's requests are faster",
-            "a3 acceptor  learned -  ■▸promised (1,p2)",
+            "a3 acceptor  learned -",
             "13   │",
             "14   │",
         ):
@@ -233,3 +233,10 @@ async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -
     async with playing("om1_n3", until=5) as d:
         assert d.play.hues.paint((("RETREAT", ""),)) == (("RETREAT", "hue2"),)
         assert "excludes 1 traitor (it allows none here)" in d.text()
+
+
+@on_screen
+async def test_a_picture_that_would_be_cut_gets_more_columns() -> None:
+    async with playing("om2_n7", until=3) as d:
+        await d.until(lambda: d.play.query_one("#picture").region.width == 72)
+        assert "RETRE…" not in "".join(d.text().splitlines()[:10])

@@ -27,6 +27,9 @@ PANES = ("story", "picture", "nodes", "queue", "effect", "diagram", "log")
 OTHER_PLACES = Path(__file__).with_name("play_layout.tcss")
 """Where panes are on a screen of another size, or if one is alone."""
 
+LEAST_STORY = 48
+"""Columns that the narration keeps when the picture needs more than half of them."""
+
 MANY = 12
 """So many nodes need more room than others, as they stand in more than two rows."""
 
@@ -129,7 +132,9 @@ class PlayLayout:
         story = self._screen.query_one("#story", Prose)
         picture = self._screen.query_one(PicturePane)
         beside = picture.display and not tabbed
-        columns = (columns // 2 if beside else columns) - FRAME
+        narrow = beside and picture.cramped and columns * 2 // 5 >= LEAST_STORY
+        picture.set_class(narrow and not self.alone, "-broad")
+        columns = (columns * 2 // 5 if narrow else columns // 2 if beside else columns) - FRAME
         usual = max(self._story.longest(columns), len(picture.whole) if beside else 0, room // 8)
         needed = story.takes(self._story.needed(), columns)
         return min(max(min(usual, room * 3 // 10), needed) + EDGES, room // 2)

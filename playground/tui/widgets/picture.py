@@ -9,7 +9,7 @@ from playground.session.state import State
 from playground.text.styled_text import Line
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
-from playground.views.pictures import drawings, fitted, stacked, unfolded
+from playground.views.pictures import drawings, fitted, is_cut, stacked, unfolded
 
 
 class PicturePane(Lines):
@@ -24,6 +24,8 @@ class PicturePane(Lines):
         self._session = session
         self._moments = session.state, session.state
         self.whole: list[Line] = []
+        self.cramped = False
+        """Has a word of it ever been cut?"""
         if not session.protocol.pictures:
             self.display = False
 
@@ -38,6 +40,7 @@ class PicturePane(Lines):
         before, state = self._moments
         pictures = drawings(self._session, before, state)
         self.whole = stacked(pictures, self.columns)
+        self.cramped = self.cramped or is_cut(self.whole)
         parts = unfolded(pictures, self.columns)
         if self.has_focus:
             lines = stacked(parts, self.columns)
