@@ -236,6 +236,13 @@ class Playground(TypedAhead):
         if shown is not None and shown.place is not None and shown.place.before is not None:
             self._visit(shown.place.before)
 
+    def action_lecture(self) -> None:
+        """The scripts of a course open as lectures from now on, or no longer."""
+        self._lecturing = not self._lecturing
+        self.clear_notifications()
+        how = "as lectures" if self._lecturing else "with all panes"
+        self.notify(f"the parts now open {how}", markup=False, timeout=2)
+
     def _visit(self, place: CoursePlace) -> None:
         """This part of a course takes the place of all that is on the screen."""
         opened: OpenSession | None = None
@@ -259,6 +266,8 @@ class Playground(TypedAhead):
         self._close_game()
         self.game = opened
         self._put(screen)
+        if self._lecturing and isinstance(screen, play.Play | compare.Compare):
+            screen.call_after_refresh(screen.action_lecture)
 
     def _put(self, screen: Screen[None]) -> None:
         """In the place of all that is on the screen."""
@@ -266,8 +275,6 @@ class Playground(TypedAhead):
         while len(self.screen_stack) > 1:
             self.pop_screen()
         self.switch_screen(screen)
-        if self._lecturing and isinstance(screen, play.Play | compare.Compare):
-            screen.call_after_refresh(screen.action_lecture)
 
     def _begin(self, opened: OpenSession) -> None:
         self.game = opened

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import courses
-from playground.scripts import journal
+from playground.scripts import journal, lecture_place
 from playground.scripts.last_session import folder
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
@@ -472,3 +472,13 @@ async def test_the_picture_of_the_protocol_stands_alone() -> None:
         assert "ballot value a1" in " ".join(d.text().split()) and "space-time" not in d.text()
         await d.press("M")
         assert "space-time" in d.text()
+
+
+@on_screen
+async def test_a_course_is_followed_with_all_panes_and_lectured_from_its_contents() -> None:
+    async with starting(contents(courses.find("cap")), SMALL) as d:
+        await d.press("space", "space", "space")
+        place, _ = lecture_place.read()
+        assert d.where == "Play" and (place.part, place.step) == (1, 1)
+        await d.press("m", "L", "space")
+        await d.until(lambda: d.where == "Lecture")

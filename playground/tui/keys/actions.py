@@ -223,6 +223,8 @@ COURSE: tuple[UserAction, ...] = (
     UserAction("back", "pageup,left,backspace", "back", "To what came before.", "script", 80),
     UserAction("move(-1)", "up", "up", "The line above.", "view"),
     UserAction("move(1)", "down", "down", "The line below.", "view"),
+    UserAction("app.lecture", "L", "as lecture", "Open the parts large, for an audience.", "view",
+               60),
     UserAction("menu", "m,escape", "menu", "To all parts of the course, then to the menu.",
                "session", 70),
     UserAction("app.command_palette", "ctrl+p", "palette", "Find any action, or a theme.", "view"),

@@ -16,6 +16,7 @@ MOVING = frozenset({"up", "down", "k", "j", "pageup", "pagedown", "home", "end"}
 FALLBACKS = {
     "script.next_one": "",
     "view.picture": "",
+    "view.as_lecture": "",
     "view.letters": "t",
     "view.notes": "n",
     "script.votes": "v",

@@ -42,8 +42,9 @@ if TYPE_CHECKING:
     from playground.catalog import course
     from playground.catalog.course import CoursePlace
     from playground.tui.dialogs import long_run_screen
-    from playground.tui.screens import compare_lecture
+    from playground.tui.screens import compare_lecture, presenter
 else:
+    presenter = later("playground.tui.screens.presenter")
     compare_lecture = later("playground.tui.screens.compare_lecture")
     course = later("playground.catalog.course")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
@@ -186,6 +187,9 @@ class Compare(Screen[None]):
         story.entitle(f"narration · {where}", story.more)
         self.query_one("#differences", Prose).say(self._differences())
         self._arrange()
+        if self.place is not None:
+            answered = self._questions.answered
+            presenter.follow(self.place, side_by_side.path, side_by_side.done, answered)
 
     def _story(self) -> list[Line]:
         comparison = self.side_by_side.comparison

@@ -62,7 +62,9 @@ if TYPE_CHECKING:
     from textual.widgets import Input
 
     from playground.tui.gestures import command_line as entry
+    from playground.tui.screens import presenter
 else:
+    presenter = later("playground.tui.screens.presenter")
     entry = later("playground.tui.gestures.command_line")
 
 
@@ -281,6 +283,8 @@ class Play(Screen[None]):
     def _show_story(self) -> None:
         self._prose("story", self.story.heading, self.story.lines(), self.story.hint)
         self.panes.share()
+        if self.game.place is not None and (script := self.game.playback) is not None:
+            presenter.follow(self.game.place, script.file.path, script.done, self.story.answered)
 
     def _show_last(self, last: StepRecord | None, steps: int) -> None:
         bar = self.query_one("#last", TwoEnds)
