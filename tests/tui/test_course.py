@@ -56,3 +56,11 @@ async def test_a_challenge_says_when_it_is_solved_and_the_solution_can_be_graded
         d.play.commands.act("save mine")
         await d.until(Path("mine.toml").exists)
     assert run(["grade", "mine.toml"]) == 0
+
+
+@on_screen
+async def test_a_challenge_says_why_a_goal_reached_by_other_means_does_not_count() -> None:
+    async with playing("challenges/silent_lieutenant", until=1) as d:
+        for _ in range(3):
+            await d.command("tick")
+        assert "does not count: " in d.text()

@@ -163,12 +163,14 @@ class ScriptStory(Questions):
         return [goal, rules]
 
     def _solved(self) -> str:
-        """How many moves it took to solve a challenge; "" if that has not been done."""
+        """How many moves it took to solve a challenge, or why that does not count; else ""."""
         session, task = self._game.session, self._task
         if task is None or session.state.step > task.start.step + LONGEST:
             return ""
         grade = task.judge(session)
-        return "" if grade.wrong else f"solved in {grade.moves} moves: {key_of('save')} saves it"
+        if grade.wrong:
+            return f"does not count: {grade.wrong}" if grade.reached else ""
+        return f"solved in {grade.moves} moves: {key_of('save')} saves it"
 
     @property
     def asking(self) -> bool:
