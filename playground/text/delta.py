@@ -29,7 +29,8 @@ def changes(was: object, now: object) -> tuple[str, str]:
 
 def _are_short(was: Any, now: Any) -> bool:
     """Counts entries before characters, so that long collections are not printed."""
-    return len(was) + len(now) <= GLANCE and len(short(was)) + len(short(now)) <= GLANCE
+    least = (len(was) + len(now)) * len("k:v," if isinstance(now, Map) else "v,")
+    return least <= GLANCE and len(short(was)) + len(short(now)) <= GLANCE
 
 
 def _parts(was: Any, now: Any) -> tuple[Any, Any] | None:

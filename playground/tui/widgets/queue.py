@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from playground.session.schedule import why_not
 from playground.session.state import InFlightMessage, State
 from playground.text.styled_text import (
     Cell,
@@ -30,9 +29,6 @@ AGE = 5
 FEW = 500
 """So many keys are as soon sorted as looked through."""
 
-KEPT = 1_000
-"""How many drawn lines are kept at hand."""
-
 
 class Queue(CursorLines):
     """Oldest first, but last those that wait for a recovery or at a cut.  One is highlighted: what
@@ -50,7 +46,6 @@ class Queue(CursorLines):
         self._marked: set[int] = set()
         self._alike: dict[str, int] = {}
         self._ids = len(f"m{state.numbers}'")
-        self._lines_of: dict[int, tuple[InFlightMessage, object, Line]] = {}
         pids = max(width(pid) for pid in state.world.rules.pids)
         self._link = max(2 * pids + 3, len(HEAD[1]))
 
@@ -165,15 +160,9 @@ class Queue(CursorLines):
         alike = self._alike[self._kind(flight.key)] if self.folded else 1
         mark = "▸" if self.highlighted(index) else " "
         mark += "*" if flight.key in self._marked else " "
-        seen = self._widths(), self.columns - AGE, mark, alike
-        told = why_not(self.state, flight), *seen
-        known = self._lines_of.get(flight.key)
-        if known is None or known[0] is not flight or known[1] != told:
-            if len(self._lines_of) >= KEPT:
-                self._lines_of.clear()
-            drawn = queue_line(queue_row(self.state, flight), *seen)
-            known = self._lines_of[flight.key] = flight, told, drawn
-        return (*known[2], (f"{self.state.step - flight.step:>{AGE}}", "dim"))
+        row = queue_row(self.state, flight)
+        drawn = queue_line(row, self._widths(), self.columns - AGE, mark, alike)
+        return (*drawn, (f"{self.state.step - flight.step:>{AGE}}", "dim"))
 
     def head(self) -> Line:
         """The names of the columns."""
@@ -213,8 +202,7 @@ def _gone_on(keys: list[int], before: State, now: State) -> list[int]:
 def queue_line(
     row: QueueRow, widths: tuple[int, int], columns: int, mark: str = "  ", alike: int = 1
 ) -> Line:
-    """ "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7"; without its age, as all the rest stays
-    the same from step to step."""
+    """ "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7", without its age."""
     ids, link = widths
     stuck = "dim" if row.why or "held" in row.flags else ""
     kind, _, rest = row.what.partition(" ")
