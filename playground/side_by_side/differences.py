@@ -16,7 +16,7 @@ def differences(row: ComparisonRow) -> list[Line]:
     facts = [(*_verdicts(lane, lanes),) for lane in lanes]
     if not row.differs:
         return [_line("They are alike", (*facts[0], *_outputs(lanes[0])), "no output yet")]
-    nothing = "nothing is violated"
+    nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
         facts, nothing = [_outputs(lane) for lane in lanes], "no output yet"
     return [_line(name, told, nothing) for name, told in zip(row.views, facts, strict=True)]
@@ -27,7 +27,8 @@ def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]
         yield f"{', '.join(lane.broken)} violated", "bad"
     if waiting := lane.seating.waiting:
         yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
-    for goal, word in () if lane.seating.totals else lane.goals:  # else clients stand for them
+    said = lane.seating.totals and (waiting or lane.broken)  # all that matters to clients
+    for goal, word in () if said else lane.goals:
         if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
             yield f"{goal} {word}", TAGS.get(word, "bad")
     for command in lane.refused:

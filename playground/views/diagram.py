@@ -275,7 +275,9 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
     elif event.action not in ("deliver", "drop"):
         parts.insert(0, event.command)
     for who, told in at_once((pid, say(output)) for pid, output in event.told):
-        parts.append(f"{who} {'output' if ',' in who else 'outputs'} {told}")
+        own = lanes is not None and who == event.pid  # the row shows whose it is
+        verb = "output" if "," in who else "outputs"
+        parts.append(f"★ {told}" if own else f"{who} {verb} {told}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
         parts.append(event.sends)
     return " · ".join(parts)

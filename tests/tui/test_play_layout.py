@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.tui.widgets.nodes import Nodes
+from playground.views.pictures import is_cut
 from tests.tui.driver import DUEL, on_screen, playing
 
 HOSTILE = r"""
@@ -237,6 +238,6 @@ async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -
 
 @on_screen
 async def test_a_picture_that_would_be_cut_gets_more_columns() -> None:
-    async with playing("om2_n7", until=3) as d:
+    async with playing("px_colo_happy", until=2) as d:
         await d.until(lambda: d.play.query_one("#picture").region.width == 72)
-        assert "RETRE…" not in "".join(d.text().splitlines()[:10])
+        assert not is_cut(d.play.query_one("#picture").whole)

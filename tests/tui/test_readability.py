@@ -129,3 +129,9 @@ async def test_the_menu_explains_a_term_and_offers_its_scenario_first() -> None:
 
 def test_only_sources_that_readers_can_find_are_shown() -> None:
     assert plain(sources(["A:411-420", "Lamport 1998"])[-1]) == "From Lamport 1998."
+
+
+@on_screen
+async def test_a_violated_property_with_a_negative_name_is_quoted() -> None:
+    async with playing("ring_deadlock", until=3) as d:
+        assert '"NO DEADLOCK" is violated' in d.text()

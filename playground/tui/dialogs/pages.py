@@ -33,7 +33,7 @@ SIGNS = (
     ("▸ ←", "a field that has just changed, and what it was"),
     ("+{ } -{ }", "what has just come to a long collection, and what has gone"),
     ("◷ +2", "a timer, and what the node's clock will show when it goes off; two more are set"),
-    ("★", "what the node decided"),
+    ("★", "what the node decided; in the diagram, any output"),
     ("✖ ┊", "down"),
     ("☠", "corrupt: its keys are yours"),
     ("✂", "crashes in the middle of its next step"),

@@ -289,6 +289,8 @@ class PropertyBar(Bar):
     def _broken(self, columns: int) -> list[Line]:
         first = self.violated[0]
         name = first.name.replace("_", " ").upper()
+        if name.startswith("NO"):  # NO DEADLOCK is violated would read as good news
+            name = f'"{name}"'
         head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
         others = len(self.violated) - 1
         more = f"and {others} more: o " if others else ""
