@@ -310,9 +310,10 @@ def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
 
 def test_the_mark_of_the_present_gives_way_to_what_a_step_says() -> None:
     session = paxos("ask p1 Propose value=A")
-    lanes = Lanes.fit(session.world.rules.pids, 80)
-    row = plain(diagram_line(lanes, StepLog(session)[1], 1, columns=80))
-    assert row.startswith("▸") and row.endswith("ask p1 Propose value=A")
+    lanes, step = Lanes.fit(session.world.rules.pids, 80), StepLog(session)[1]
+    roomy, tight = (plain(diagram_line(lanes, step, 1, columns=n)) for n in (80, 72))
+    assert roomy.endswith("value=A  ◀ now")
+    assert tight.startswith("▸") and tight.endswith("value=A")
 
 
 def test_the_chronicle_follows_the_line_when_it_branches() -> None:
