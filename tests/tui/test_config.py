@@ -163,3 +163,23 @@ def test_an_action_keeps_its_earlier_key_where_a_config_has_taken_the_present_on
     assert keymap(wish('[keys]\n"view.blank" = "H"\n')) == {"view.blank": "H", "view.notes": "n"}
     with pytest.raises(BadInput, match=r"n is the key of view\.notes"):
         keymap(wish('[keys]\n"view.blank" = "n,H"\n'))
+
+
+@pytest.mark.parametrize(
+    ("name", "key"),
+    [
+        ("script.forward", "tab"),
+        ("script.back", "r"),
+        ("script.back", "m"),
+        ("view.next_lane", "M"),
+        ("view.next_lane", "L"),
+        ("view.lecture", "6"),
+    ],
+)
+def test_a_key_that_was_free_in_an_earlier_version_may_be_chosen(name: str, key: str) -> None:
+    assert keymap(Config(keys={name: key}))[name] == key
+
+
+def test_an_action_of_courses_may_not_take_the_key_of_another() -> None:
+    with pytest.raises(BadInput, match=r"m is the key of session\.menu"):
+        keymap(Config(keys={"script.go_on": "m"}))

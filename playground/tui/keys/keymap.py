@@ -17,12 +17,19 @@ FALLBACKS = {
     "script.next_one": "",
     "view.picture": "",
     "view.as_lecture": "",
+    "view.panes": "",
+    "view.narration": "n",
+    "run.auto": "a",
     "view.letters": "t",
     "view.notes": "n",
     "script.votes": "v",
 }
 """Actions whose keys are younger than some config files.  Where such a file has given their key to
 another action, they get this one, or none."""
+
+STRICT = (PLAY, MENU, LECTURE, [action for action in COMPARE if action.id != "lecture"])
+"""Actions that may not share a key.  Others came to share a screen only after some config files
+were written: there the key does what the file says."""
 
 
 def keymap(config: Config) -> dict[str, str]:
@@ -45,8 +52,9 @@ def keymap(config: Config) -> dict[str, str]:
             others = _owners(screens, found, name, key)
             found |= {o: FALLBACKS[o] for o in others if o in FALLBACKS and o not in found}
     for name in config.wishes:
+        checked = STRICT if any(a.name == name for screen in STRICT for a in screen) else screens
         for key in found[name].split(","):
-            if others := _owners(screens, found, name, key):
+            if others := _owners(checked, found, name, key):
                 them = "it" if len(others) == 1 else "them"
                 why = f"{printed(key)} is the key of {' and '.join(others)} already"
                 raise wrong(f"{why}; give {them} another one, too", *config.place_of(name))
