@@ -160,6 +160,10 @@ class Playground(TypedAhead):
                     steps.end()
         await super().on_event(event)
 
+    def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
+        """Whoever follows a lecture can only leave."""
+        return action in ("quit", "help_quit") or self.screen_stack[0].id != "audience"
+
     def on_unmount(self) -> None:
         warnings.showwarning = self._print_warning
         self._close_covered()
@@ -314,12 +318,15 @@ class Playground(TypedAhead):
             if action:
                 self.call_later(self.run_action, action)
 
-        if not self.screen.is_modal and self.screen.check_action("explain", ()):
+        if not self.screen.is_modal:
             self.push_screen(pick_screen.PickScreen(term, pages.term_page(term), 64), chosen)
 
     def action_example(self, name: str) -> None:
         """The scenario that shows what a term means."""
-        self._cover_with(game.OpenSession.open(name), "where you were")
+        if isinstance(self.screen, play.Play):
+            self.screen.auto.pause()
+            self.screen.show_title()
+        self._cover_with(game.OpenSession.example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
         self._covered.append(self.game)
@@ -333,9 +340,8 @@ class Playground(TypedAhead):
                 covered.close()
 
     def action_command_palette(self) -> None:
-        """Not over a form or a page: what it offers is done to the screen below.  Nor where there
-        is nothing to do but watch."""
-        if not self.screen.is_modal and self.screen.check_action("command_palette", ()):
+        """Not over a form or a page: what it offers is done to the screen below."""
+        if not self.screen.is_modal:
             super().action_command_palette()
 
     def action_menu(self) -> None:

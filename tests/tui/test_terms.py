@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from playground.scripts.last_session import left
 from playground.text.styled_text import line, plain, word_at
 from playground.text.terms import linked, links
-from tests.tui.driver import on_screen, playing
+from playground.tui.app import Playground
+from playground.tui.screens.audience import Audience
+from tests.tui.driver import on_screen, playing, starting
 from tests.tui.test_mouse import click_word
 
 
@@ -51,3 +54,25 @@ async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
         await d.until(lambda: "The long sleep" in d.text())
         await d.press("m")
         assert d.where == "Lecture"
+
+
+@on_screen
+async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed() -> None:
+    async with playing(until=1) as d:
+        await d.press("r", "question_mark", *"numbered", "enter")
+        await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
+        assert not d.play.auto.running
+        await d.press("space", "N")
+        assert "nothing follows" in d.notices()
+    found = left()
+    assert found is not None and found.title == "Dueling leaders"
+
+
+@on_screen
+async def test_an_audience_that_waits_for_the_lecture_gets_to_no_example() -> None:
+    """There it could save files on the lecturer's machine."""
+    async with starting(Playground(first=Audience)) as d:
+        await d.press("ctrl+p")
+        assert d.where == "Audience"
+        await d.press("ctrl+q")
+    assert d.app.return_value == 0

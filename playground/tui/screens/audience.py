@@ -59,7 +59,7 @@ class Audience(Screen[None]):
     """Below the lecture; to be seen until it begins."""
 
     def __init__(self) -> None:
-        super().__init__()
+        super().__init__(id="audience")
         self._here: LecturePlace | None = None
 
     def compose(self) -> ComposeResult:

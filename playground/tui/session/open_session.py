@@ -41,6 +41,7 @@ class OpenSession:
         self.left: int | None = None
         """Where the script had been left before its last step began; None if it had not been."""
         self._title = title
+        self._is_example = False
         self.place: course.CoursePlace | None = None
         """The part of a course that this is, if it was opened as one."""
         script = playback.scenario.step if playback else ()
@@ -67,6 +68,16 @@ class OpenSession:
             session.say(line)
             game.hues.hear(line)
         game.hues.complete(session.protocol)
+        return game
+
+    @classmethod
+    def example(cls, name: str) -> OpenSession:
+        """A scenario to look at in the middle of something else.  It has no journal, which would be
+        resumed in place of the session below it, and leads on to no course."""
+        playback = Playback(scenario.load(scenarios.find(name)))
+        game = cls(playback.session, playback, Journal(Path()))
+        game._is_example = True
+        game._go_to(playback.scenario.start)
         return game
 
     def _go_to(self, number: int) -> None:
@@ -102,7 +113,9 @@ class OpenSession:
     @property
     def following(self) -> course.CoursePlace | None:
         """What a course has after this."""
-        return course.after(self.playback.file.path, self.place) if self.playback else None
+        if self.playback is None or self._is_example:
+            return None
+        return course.after(self.playback.file.path, self.place)
 
     @property
     def scripted(self) -> bool:
