@@ -196,9 +196,11 @@ def accounts(system: System) -> Table:
     """What each actor has paid for and got, and what it has gained by now."""
     gained = payoffs(system)
     best = max(gained.values())
+    loyal = {actor.pid for actor in system.correct(Actor)}
     rows = []
     for actor in system.all(Actor):
         sum_ = gained[actor.pid]
         cell = Cell(sum_, "strong") if sum_ == best else sum_
-        rows.append([actor.pid, actor.plan, actor.paid, len(actor.useful), cell])
+        plan = actor.plan if actor.pid in loyal else Cell("faulty", "bad")
+        rows.append([actor.pid, plan, actor.paid, len(actor.useful), cell])
     return Table(["", "plan", "sent", "got", "payoff"], rows)

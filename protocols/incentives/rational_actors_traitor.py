@@ -4,7 +4,7 @@ from protocols.incentives.rational_actors import Actor
 
 
 class Spiteful(Actor):
-    """It gives nothing to anybody, though it loses more by that than the others do."""
+    """It gives nothing to anybody, though it would gain more by sharing."""
 
     def give(self) -> None:
         """It would rather have no news than share its own."""

@@ -8,6 +8,8 @@ import pytest
 
 from playground.core import World
 from playground.text.errors import BadInput
+from playground.text.styled_text import plain
+from playground.views.pictures import drawings, stacked
 from protocols.incentives.rational_actors import Actor, payoffs
 from tests.helpers import played, session
 
@@ -59,3 +61,9 @@ def test_nobody_can_have_an_honest_actor_fined() -> None:
 def test_impossible_sizes_are_refused(sizes: dict[str, int]) -> None:
     with pytest.raises(BadInput, match="at least"):
         session(NAME, sizes)
+
+
+def test_the_picture_does_not_call_a_traitor_faithful() -> None:
+    run = played("incentives/rational_actors", "corrupt p3 spiteful")
+    rows = [plain(row).split()[:2] for row in stacked(drawings(run, run.state, run.state), 80)]
+    assert ["p2", "faithful"] in rows and ["p3", "faulty"] in rows
