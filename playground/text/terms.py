@@ -41,8 +41,8 @@ TERMS = {
         "consensus/px_forge_2a",
     ),
     "violated": Term(
-        "A property that should hold at every moment does not hold any more. It is a bug if every "
-        "assumption of the model held.",
+        "A property that should hold at every moment does not hold any more. It is a bug if the "
+        "model promises it and all its assumptions held.",
         "consensus/px_decide_on_accept",
     ),
     "safety": Term(
@@ -56,7 +56,8 @@ TERMS = {
         "consensus/px_duel_ends",
     ),
     "agreement": Term(
-        "No two nodes decide differently. Where nodes may lie, only the loyal ones count.",
+        "No two nodes decide differently; in a broadcast, all deliver what one delivers. Traitors "
+        "never count, and nodes that crash count only if it is uniform.",
         "consensus/px_forge_2a",
     ),
     "quorum": Term(

@@ -350,6 +350,7 @@ class Playground(TypedAhead):
         if self._covered:
             self._close_game()
             self.game = self._covered.pop()
+            self.clear_notifications()
             self.pop_screen()
             return
         shown = self._shown

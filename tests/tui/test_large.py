@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 
 from playground.text.styled_text import length, line, plain
 from playground.tui.widgets.large import FONTS, LARGE, QUARTERS, Font, large, picture, pictures
+from playground.tui.widgets.narration_layout import NarrationText, arranged
 
 WORDS = st.lists(st.text(ascii_letters + digits + ".,'()", min_size=1, max_size=12), min_size=1)
 
@@ -76,3 +77,9 @@ def test_letters_with_marks_are_made_and_typographic_signs_drawn_as_plain_ones()
     assert picture("ï")[2:] == tuple(row.center(6, ".") for row in picture("i")[2:])
     assert picture("\u201e") == picture('"') and picture("\u2019") == picture("'")
     assert large(line("Übermäßig große Äpfel"), 100) is not None
+
+
+@pytest.mark.parametrize("enlarge", [False, True])
+def test_choices_are_shown_also_where_only_the_narration_asks(enlarge: bool) -> None:
+    told = NarrationText([line("Well?")], (), [line("1 yes"), line("2 no")])
+    assert len(arranged(told, 100, 20, enlarge).choices) == 2

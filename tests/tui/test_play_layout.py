@@ -241,3 +241,10 @@ async def test_a_picture_that_would_be_cut_gets_more_columns() -> None:
     async with playing("px_colo_happy", until=2) as d:
         await d.until(lambda: d.play.query_one("#picture").region.width == 72)
         assert not is_cut(d.play.query_one("#picture").whole)
+
+
+@on_screen
+async def test_the_key_of_the_diagram_brings_it_back_from_behind_the_log() -> None:
+    async with playing() as d:
+        await d.press("l", "3")
+        assert "space-time" in d.text()

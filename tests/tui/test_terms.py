@@ -59,7 +59,7 @@ async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
 @on_screen
 async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed() -> None:
     async with playing(until=1) as d:
-        await d.press("r", "question_mark", *"numbered", "enter")
+        await d.press("r", "question_mark", *"ballot", "enter")
         await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
         assert not d.play.auto.running
         await d.press("space", "N")
@@ -76,3 +76,10 @@ async def test_an_audience_that_waits_for_the_lecture_gets_to_no_example() -> No
         assert d.where == "Audience"
         await d.press("ctrl+q")
     assert d.app.return_value == 0
+
+
+@on_screen
+async def test_help_offers_a_typed_term_before_those_that_mention_it() -> None:
+    async with playing() as d:
+        await d.press("question_mark", *"quorum")
+        assert d.text().index("quorum: ") < d.text().index("certificate: ")

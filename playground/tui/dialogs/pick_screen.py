@@ -15,6 +15,7 @@ from textual.containers import Vertical
 from textual.content import Content
 
 from playground.text.styled_text import Line, length, line, plain, visible, wrap
+from playground.text.terms import term_of
 from playground.tui.dialogs.modal import Over
 from playground.tui.widgets.bars import Buttons, Hints
 from playground.tui.widgets.lines import CursorLines, Lines
@@ -140,6 +141,9 @@ class HelpScreen(PickScreen):
     def _narrow(self) -> None:
         words = self._typed.lower().split()
         found = [i for i in self._items if all(word in plain(i.text).lower() for word in words)]
+        if term := term_of(self._typed):  # its own rows come before those that only mention it
+            defined = [i for i in self._items if plain(i.text).lstrip().startswith(f"{term}: ")]
+            found = [*dict.fromkeys([*(i for i in found if i.value == term), *defined, *found])]
         picks = self.query_one(PickList)
         picks.items = found or [Item(line(("Nothing matches.", "dim")))]
         picks.cursor = 0

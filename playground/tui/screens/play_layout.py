@@ -100,6 +100,8 @@ class PlayLayout:
             self._screen.query_one(Tabs).choose(name)
             tabs = {f"-tab-{other}": other == name for other in Tabs.NAMES}
             self._screen.update_classes(tabs)
+        if name == "diagram":
+            self._screen.remove_class("-log")  # which stands in its place
         if self.alone:
             self.show_alone(name)
         else:

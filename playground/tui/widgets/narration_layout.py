@@ -50,14 +50,14 @@ BLANK = Block([()])
 def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
     """The largest setting that takes at most so many rows, or else the terminal's own letters."""
     setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
-    settings = setter.questions(told) if told.asked else setter.statements(told.paragraphs)
+    settings = setter.questions(told) if told.choices else setter.statements(told.paragraphs)
     for blocks in settings if enlarge else ():
         drawn = [block for block in blocks if block is not None]
         if len(drawn) == len(blocks) and len((whole := _spaced(drawn)).lines) <= most:
             return whole
     setter = _Setter(columns, max((columns - MEASURE) // 2, 2), MEASURE)
     asked = [_stacked([setter.small(told.asked), setter.listed(told.choices)])]
-    return _spaced([*map(setter.small, told.paragraphs), *(asked if told.asked else ())])
+    return _spaced([*map(setter.small, told.paragraphs), *(asked if told.choices else ())])
 
 
 class _Setter(NamedTuple):
