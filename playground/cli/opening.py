@@ -36,7 +36,7 @@ def open_follower(kind: Literal["notes", "audience"]) -> int:
     """What follows a lecture on another terminal.  Raises BadInput if there is no screen."""
     if not terminal():
         raise BadInput("a lecture can only be followed on a terminal")
-    from playground.tui.app import run
+    from playground.tui.launch import run
 
     return run(follow=kind)
 
@@ -55,7 +55,7 @@ def open_screen(name: str | None = None, resume: bool = False, until: int | None
         return _as_text(DEFAULT if name is None else name, until)
     if name is not None:
         must_be_known(name)
-    from playground.tui.app import run
+    from playground.tui.launch import run
 
     return run(name, resume, until)
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import gc
 import os
 import subprocess
-import sys
 import traceback
 import warnings
 from collections.abc import Callable, Iterable, Iterator
@@ -13,22 +12,18 @@ from contextlib import suppress
 from datetime import datetime
 from functools import partial
 from importlib import import_module
-from io import TextIOWrapper
 from itertools import islice
 from pathlib import Path
-from time import monotonic
-from typing import TYPE_CHECKING, Any, ClassVar, Literal
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from platformdirs import user_log_path
 from textual import events
 from textual.app import App, SystemCommand
 from textual.binding import Binding, BindingType
 from textual.command import Provider
-from textual.notifications import Notification
 from textual.screen import Screen
 
 from playground.catalog import comparisons, courses
-from playground.catalog import config as config_file
 from playground.catalog.config import Config
 from playground.text.errors import BadInput
 from playground.text.styled_text import visible
@@ -36,6 +31,7 @@ from playground.tui.keys.actions import MENU, REMAPPED, key_of
 from playground.tui.keys.keymap import keymap
 from playground.tui.killed import when_killed
 from playground.tui.lazy import later, load
+from playground.tui.notices import Notices
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 from playground.tui.widgets.lines import LOOKS
@@ -55,12 +51,10 @@ if TYPE_CHECKING:
     from playground.tui.dialogs import long_run_screen, pages, pick_screen
     from playground.tui.gestures import palette
     from playground.tui.screens import (
-        audience,
         compare,
         course,
         menu,
         menu_entries,
-        notes,
         play,
         presenter,
     )
@@ -73,8 +67,6 @@ else:
     compare = later("playground.tui.screens.compare")
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")
-    notes = later("playground.tui.screens.notes")
-    audience = later("playground.tui.screens.audience")
     presenter = later("playground.tui.screens.presenter")
     game = later("playground.tui.session.open_session")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
@@ -85,16 +77,11 @@ else:
     play = later("playground.tui.screens.play")
     menu_entries = later("playground.tui.screens.menu_entries")
 
-Follower = Literal["notes", "audience"]
-
 SETTLING, BREATH = 0.5, 0.02
 """Seconds after which the rest is loaded, and that keys have between two modules."""
 
-BUG = 3
-"""Exit status after a bug of ours."""
 
-
-class Playground(TypedAhead):
+class Playground(TypedAhead, Notices):
     TITLE = "Protocol Playground"
     CSS_PATH = "playground.tcss"
     COMPONENT_CLASSES = LOOKS
@@ -128,7 +115,6 @@ class Playground(TypedAhead):
         self._resuming = resuming
         self._came_from_session = False  # to the menu
         self.crash: Path | None = None
-        self._noticed: dict[str, float] = {}  # until when each notice is up
         for theme in themes():
             self.register_theme(theme)
         liked = wanted(self.config, sorted(self.available_themes))
@@ -381,33 +367,6 @@ class Playground(TypedAhead):
         with suppress(Exception):
             import_module("pyperclip").copy(text)
 
-    def notify(self, message: str, *, timeout: float | None = None, **how: Any) -> None:
-        """One that is up already is not put up again.  Those that fill a small screen leave their
-        traces when they go: Textual does not redraw what was below them."""
-        gone = self.NOTIFICATION_TIMEOUT if timeout is None else timeout
-        now = monotonic()
-        self._noticed = {text: end for text, end in self._noticed.items() if end > now}
-        if message in self._noticed:
-            return
-        self._noticed[message] = now + gone
-        super().notify(message, timeout=timeout, **how)
-        self.set_timer(gone + BREATH, self._redraw)
-
-    def _unnotify(self, notification: Notification, refresh: bool = True) -> None:
-        """It was clicked away, or its time is over: then it may come again."""
-        super()._unnotify(notification, refresh)
-        self._noticed.pop(notification.message, None)
-        self.set_timer(BREATH, self._redraw)
-
-    def clear_notifications(self) -> None:
-        """Those that are up; what they say may be said again."""
-        self._noticed.clear()
-        super().clear_notifications()
-
-    def _redraw(self) -> None:
-        if self.screen_stack:  # it may be about to end
-            self.screen.refresh()
-
     async def action_quit(self) -> None:
         self.exit(0)
 
@@ -463,13 +422,6 @@ def last_left() -> LongTask[Resumed]:
     return journal.resuming(found.path)
 
 
-def _resumed(resuming: LongTask[Resumed], config: Config) -> Playground:
-    """With this session on it, or with a word of how far it is."""
-    if long_run_screen.soon(resuming):
-        return Playground(game=game.OpenSession.resumed(resuming), config=config)
-    return Playground(resuming=resuming, config=config)
-
-
 def side_by_side(name: str, until: int | None = None) -> SideBySide:
     """A comparison after so many steps, by default where it wants to be opened.  Raises
     BadInput."""
@@ -477,41 +429,3 @@ def side_by_side(name: str, until: int | None = None) -> SideBySide:
     for _ in islice(found.play(), found.comparison.start if until is None else until):
         pass
     return found
-
-
-def run(
-    scenario_or_protocol: str | None = None,
-    resume: bool = False,
-    until: int | None = None,
-    follow: Follower | None = None,
-) -> int:
-    """Opens the screen, after the step `until` of the script, or what follows a lecture elsewhere;
-    returns the exit status.  Raises BadInput before it is open."""
-    for stream in (sys.stdout, sys.stderr):
-        if isinstance(stream, TextIOWrapper):  # terminals show UTF-8, whatever the locale says
-            stream.reconfigure(encoding="utf-8")
-    config = config_file.load()
-    keymap(config)  # before a journal is begun
-    themes()
-    name = scenario_or_protocol
-    if name and comparisons.exists(name):
-        app = Playground(config=config, lanes=side_by_side(name, until))
-    elif name and courses.exists(name):
-        place = course_file.CoursePlace(course_file.load(courses.find(name)))
-        app = Playground(config=config, first=lambda: course.Contents(place))
-    elif follow:
-        first = notes.Notes if follow == "notes" else audience.Audience
-        app = Playground(config=config, first=first)
-    elif resume:
-        app = _resumed(last_left(), config)
-    else:
-        app = Playground(game=game.OpenSession.open(name, until) if name else None, config=config)
-    status = app.run()
-    if app.game is not None:
-        app.game.close()
-    if app.broken:
-        where = f"the details are in {app.crash}" if app.crash else "it could not be written down"
-        further = " `playground --resume` goes on." if app.game is not None else ""
-        sys.stderr.write(f"playground: a bug ended the screen; {where}.{further}\n")
-        return BUG
-    return status or 0

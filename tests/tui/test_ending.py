@@ -17,7 +17,7 @@ from playground.scripts.last_session import left
 
 RUN = """
 import sys
-from playground.tui.app import run
+from playground.tui.launch import run
 {before}
 sys.exit(run({name!r}, {resume}, until={until}))
 """

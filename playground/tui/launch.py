@@ -1,0 +1,81 @@
+"""Runs the app with what the command line has asked for, and reports how it ended."""
+
+from __future__ import annotations
+
+import sys
+from io import TextIOWrapper
+from typing import TYPE_CHECKING, Literal
+
+from playground.catalog import comparisons, courses
+from playground.catalog import config as config_file
+from playground.catalog.config import Config
+from playground.tui.app import Playground, last_left, side_by_side
+from playground.tui.keys.keymap import keymap
+from playground.tui.lazy import later
+from playground.tui.themes import themes
+
+if TYPE_CHECKING:
+    from playground.catalog import course as course_file
+    from playground.scripts.journal import Resumed
+    from playground.session.long_run import LongTask
+    from playground.tui.dialogs import long_run_screen
+    from playground.tui.screens import audience, course, notes
+    from playground.tui.session import open_session as game
+else:
+    course_file = later("playground.catalog.course")
+    course = later("playground.tui.screens.course")
+    notes = later("playground.tui.screens.notes")
+    audience = later("playground.tui.screens.audience")
+    game = later("playground.tui.session.open_session")
+    long_run_screen = later("playground.tui.dialogs.long_run_screen")
+
+Follower = Literal["notes", "audience"]
+
+BUG = 3
+"""Exit status after a bug of ours."""
+
+
+def run(
+    scenario_or_protocol: str | None = None,
+    resume: bool = False,
+    until: int | None = None,
+    follow: Follower | None = None,
+) -> int:
+    """Opens the screen, after the step `until` of the script, or what follows a lecture elsewhere;
+    returns the exit status.  Raises BadInput before it is open."""
+    for stream in (sys.stdout, sys.stderr):
+        if isinstance(stream, TextIOWrapper):  # terminals show UTF-8, whatever the locale says
+            stream.reconfigure(encoding="utf-8")
+    config = config_file.load()
+    keymap(config)  # before a journal is begun
+    themes()
+    name = scenario_or_protocol
+    if name and comparisons.exists(name):
+        app = Playground(config=config, lanes=side_by_side(name, until))
+    elif name and courses.exists(name):
+        file = course_file.load(courses.find(name))
+        place = course_file.CoursePlace(file, min(until or 0, len(file.course.part) - 1))
+        app = Playground(config=config, first=lambda: course.Contents(place))
+    elif follow:
+        first = notes.Notes if follow == "notes" else audience.Audience
+        app = Playground(config=config, first=first)
+    elif resume:
+        app = _resumed(last_left(), config)
+    else:
+        app = Playground(game=game.OpenSession.open(name, until) if name else None, config=config)
+    status = app.run()
+    if app.game is not None:
+        app.game.close()
+    if app.broken:
+        where = f"the details are in {app.crash}" if app.crash else "it could not be written down"
+        further = " `playground --resume` goes on." if app.game is not None else ""
+        sys.stderr.write(f"playground: a bug ended the screen; {where}.{further}\n")
+        return BUG
+    return status or 0
+
+
+def _resumed(resuming: LongTask[Resumed], config: Config) -> Playground:
+    """With this session on it, or with a word of how far it is."""
+    if long_run_screen.soon(resuming):
+        return Playground(game=game.OpenSession.resumed(resuming), config=config)
+    return Playground(resuming=resuming, config=config)
