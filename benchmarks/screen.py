@@ -49,7 +49,7 @@ WANTED, EVEN, BACK, FIRST = 2.0, 1.3, 2.0, 1.5
 """p95 of a step over the bare app's; of one size over the smallest; of an undo over a step; of the
 first screen over that of an empty app."""
 
-STARTS = 7
+STARTS = 41
 """How often the first screen is waited for."""
 
 STOPPED = 0.5
