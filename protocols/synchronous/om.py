@@ -178,7 +178,7 @@ def who_told_whom(system: System) -> Table:
     loyal = [pid for pid in lieutenants if pid not in traitors]
     rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
     framed = any(isinstance(cell, Cell) for cell in cells.values())
-    note = f"[ ]: {commander} or the sender lies" if framed else ""
+    note = f"[ ]: not what came from {commander}" if framed else ""
     return Table(head, rows, note, extras=["decides"])
 
 

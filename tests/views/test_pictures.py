@@ -170,3 +170,12 @@ def test_it_stands_below_the_diagram_as_text_and_as_svg() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish")
     assert as_text(run).endswith("".join(f"{row}\n" for row in rows(run)))
     assert '<tspan class="good"> accepted' in as_svg(run, "Paxos")
+
+
+def test_a_late_order_makes_no_general_a_liar_in_the_picture() -> None:
+    playback = Playback(scenario.load(scenarios.find("om_async")))
+    for _ in playback.play():
+        pass
+    _, to_l1, _, note = rows(playback.session)
+    assert to_l1.count("[RETREAT]") == 2  # one of them from the loyal l2
+    assert note == "[ ]: not what came from c"
