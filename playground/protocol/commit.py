@@ -16,7 +16,7 @@ from typing import Literal
 
 from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import outputs
-from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
+from playground.protocol.pictures import Cell, Mark, Table, crashed, grid, of_nodes, picture
 from playground.protocol.properties import (
     Clash,
     System,
@@ -162,7 +162,7 @@ def site_table(
 ) -> Table:
     """The same with what each site has on disk and whom it waits for, if a protocol says so."""
     pids = dict.fromkeys(node.pid for node in system.all(Role))  # one may have several layers
-    down = pids.keys() - {node.pid for node in system.up(Role)}
+    down = crashed(system)
     cells: dict[tuple[Pid, str], object] = {(pid, "on disk"): disks[pid] for pid in disks}
     cells |= {(pid, "vote"): voted.vote for pid, voted in sorted(system.seen(votes), key=repr)}
     for pid, outcome in outcomes(system).items():

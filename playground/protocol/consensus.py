@@ -14,7 +14,7 @@ from typing import Any
 
 from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import inputs, outputs
-from playground.protocol.pictures import Cell, Table, grid, picture
+from playground.protocol.pictures import Cell, Table, crashed, grid, picture
 from playground.protocol.properties import (
     Clash,
     Property,
@@ -86,7 +86,7 @@ def proposed_and_decided(system: System) -> Table:
         said = "+".join(str(decided.value) for who, decided in told if who == pid)
         cells["decided", pid] = Cell(said, "good") if agreed else Cell(f"{said} ✗", "bad")
     pids = dict.fromkeys(node.pid for node in system.all(Role))  # a node may have layers
-    for pid in pids.keys() - {node.pid for node in system.up(Role)}:
+    for pid in crashed(system):
         cells.setdefault(("decided", pid), Cell("down", "dim"))
     return grid("", ["proposed", "decided"], pids, cells)
 

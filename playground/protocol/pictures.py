@@ -56,12 +56,13 @@ def grid(
 
 def of_nodes(system: System, table: Table, leaders: Iterable[str] = ()) -> Table:
     """A table whose rows are nodes, with a sign at those that lead and those that are down."""
-    signs = dict.fromkeys(leaders, LEADS) | dict.fromkeys(_down(system), DOWN)
+    signs = dict.fromkeys(leaders, LEADS) | dict.fromkeys(crashed(system), DOWN)
     rows = [[pid + signs.get(pid, ""), *rest] for pid, *rest in table.rows]
     return Table(table.head, rows, table.note, table.extras)
 
 
-def _down(system: System) -> set[str]:
+def crashed(system: System) -> set[str]:
+    """The nodes that are down."""
     return {node.pid for node in system.all(Role)} - {node.pid for node in system.up(Role)}
 
 
@@ -115,7 +116,7 @@ def network(
 ) -> Network:
     """The nodes of a system with links to their neighbours in `graph`, and `arrows` on top.  Beside
     each node stands its state, or that it is down."""
-    known = {**states, **dict.fromkeys(_down(system), Cell("down", "bad"))}
+    known = {**states, **dict.fromkeys(crashed(system), Cell("down", "bad"))}
     nodes = {node.pid: known.get(node.pid, "") for node in system.all(Role)}
     links = [Arrow(src, dst) for src in nodes for dst in graph.get(src, ()) if dst != src]
     return Network(nodes, [*links, *arrows], note)

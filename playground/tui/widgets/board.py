@@ -7,9 +7,8 @@ from itertools import zip_longest
 
 from playground.side_by_side.verdict_table import VerdictTable
 from playground.text.styled_text import Line, clip_line, length, line, visible, width, wrap
-from playground.tui.widgets.large import large
+from playground.tui.widgets.large import LARGE, large
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.narration import LETTERS
 from playground.tui.widgets.poster import poster
 from playground.views.hues import Hues
 from playground.views.pictures import Drawings
@@ -35,7 +34,7 @@ class Board(Lines, can_focus=False):
         signs = [(name, row[2]) for name, row in zip(names, table.rows, strict=True)]
         for told in (full, signs):
             drawn = [_enlarged(name, cells, label, each) for name, cells in told]
-            if len(told) * LETTERS + len(head) <= rows and all(drawn):
+            if len(told) * LARGE.rows + len(head) <= rows and all(drawn):
                 self.show(_spread([head, *drawn], rows))
                 return
         small = [[_row(line((name, "strong")), cells, label, each)] for name, cells in full]
@@ -63,10 +62,12 @@ def _fill(cells: Line, columns: int) -> Line:
 def _enlarged(name: str, cells: Sequence[Line], label: int, each: int) -> list[Line]:
     """The cells in large letters; nothing if one has no room for them."""
     drawn = [large(cell, each - 2) for cell in cells]
-    if any(part is None or len(part) > LETTERS for part in drawn):
+    if any(part is None or len(part) > LARGE.rows for part in drawn):
         return []
-    rows = [[part[y] if part and y < len(part) else () for part in drawn] for y in range(LETTERS)]
-    middle = LETTERS // 2
+    rows = [
+        [part[y] if part and y < len(part) else () for part in drawn] for y in range(LARGE.rows)
+    ]
+    middle = LARGE.rows // 2
     return [
         _row(line((name if y == middle else "", "strong")), row, label, each)
         for y, row in enumerate(rows)

@@ -13,9 +13,6 @@ from playground.tui.widgets.narration_layout import NarrationText, arranged
 LARGE = (100, 30)
 """The smallest screen with large letters: on a smaller one those of the terminal are large."""
 
-LETTERS = 4
-"""Rows of a line of large letters."""
-
 
 class Narration(Lines, can_focus=False):
     """Paragraphs in the middle of the screen."""

@@ -6,9 +6,8 @@ from collections.abc import Sequence
 
 from playground.protocol.pictures import Drawing, Network, Table
 from playground.text.styled_text import HUES, Cell, Line, length, line, pad, plain
-from playground.tui.widgets.large import large
+from playground.tui.widgets.large import LARGE, large
 from playground.tui.widgets.lines import TINTED
-from playground.tui.widgets.narration import LETTERS
 from playground.views.hues import Hues
 from playground.views.pictures import NEW, Drawings, figure, fitted, note_lines
 
@@ -23,7 +22,7 @@ def poster(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line
     needed = sum(len(figure(*both, columns)) for both in pictures)
     if needed > room:
         return _centred(_abridged(pictures, columns, rows), columns)
-    height = min(room // max(needed, 1), LETTERS + 1)
+    height = min(room // max(needed, 1), LARGE.rows + 1)
     lines: list[Line] = []
     for both, note in zip(pictures, notes, strict=True):
         enlarged = _enlarged(*both, columns, height, hues)
@@ -45,18 +44,18 @@ def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues
     if isinstance(now, Network):
         return figure(now, then, columns, height * len(lines), large=True)
     if not isinstance(now, Table):
-        return [part for lane in lines for part in _bars(lane, min(height, LETTERS), hues)]
+        return [part for lane in lines for part in _bars(lane, min(height, LARGE.rows), hues)]
     if not now.rows or len(lines[-1]) < len(lines[0]):  # there is no room even for small ones
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
-    if height > LETTERS and (found := _table(grid, columns, height, hues)):
+    if height > LARGE.rows and (found := _table(grid, columns, height, hues)):
         return found
-    return _table(grid, columns, min(height, LETTERS), hues) or lines
+    return _table(grid, columns, min(height, LARGE.rows), hues) or lines
 
 
 def _table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -> list[Line]:
     """In large letters if the rows are high enough; nothing if that is too wide."""
-    texts = [[_written(cell, height > LETTERS) for cell in row] for row in grid]
+    texts = [[_written(cell, height > LARGE.rows) for cell in row] for row in grid]
     needed = [max(map(_breadth, column)) + 1 for column in zip(*texts, strict=True)]
     spare = (columns - sum(needed)) // len(needed) - 1
     if spare < 0:
