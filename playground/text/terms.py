@@ -90,13 +90,13 @@ TERMS = {
         "equivocate equivocates",
     ),
     "consensus": Term(
-        "Nodes propose values, and all must decide the same one of them. Ordering messages, "
-        "electing a leader and replicating a log all come down to it.",
+        "Nodes propose values, and all correct ones must decide the same one of them. Total-order "
+        "broadcast and replicated logs come down to it.",
         "consensus/px_happy",
     ),
     "validity": Term(
-        "What is decided or delivered has to do with what was asked for. In consensus it must be "
-        "a value that somebody proposed.",
+        "The result must follow from the inputs. In consensus without traitors, the decision is a "
+        "value that somebody proposed.",
         "consensus/px_happy",
     ),
     "uniform": Term(
@@ -129,8 +129,9 @@ TERMS = {
         "partitions partitioned",
     ),
     "byzantine": Term(
-        "A faulty node may do anything: lie, keep silent, or act together with others. Without "
-        "signatures, agreement needs more than three times as many nodes as traitors.",
+        "A faulty node may do anything: lie, keep silent, or collude. Agreement then needs more "
+        "than three times as many nodes as traitors, unless there are signatures and known bounds "
+        "on delays.",
         "synchronous/om1_n4_commander",
     ),
     "certificate": Term(
@@ -139,8 +140,8 @@ TERMS = {
         "certificates",
     ),
     "digest": Term(
-        "A short fingerprint that stands for a request. Nobody can find another request with the "
-        "same one.",
+        "A short fingerprint that stands for a request. The model assumes that nobody can find "
+        "another request with the same one.",
         "byzantine/pbft_normal",
         "digests",
     ),

@@ -105,9 +105,9 @@ def test_what_is_played_after_a_condition_was_met_does_not_count() -> None:
 def test_a_damaged_file_and_an_unsolved_challenge_stand_out_in_the_table_of_a_class(
     cli: Cli, tmp_path: Path
 ) -> None:
-    (tmp_path / "ann.toml").write_text(solution(*BEGIN, *WIN)[:-9])
-    (tmp_path / "ben.toml").write_text(solution(*BEGIN, *WIN), encoding="utf-16", newline="\r\n")
-    (tmp_path / "cat.toml").write_bytes(scenarios.find("one_forged_yes").read_bytes())
+    (tmp_path / "damaged.toml").write_text(solution(*BEGIN, *WIN)[:-9])
+    (tmp_path / "utf16.toml").write_text(solution(*BEGIN, *WIN), encoding="utf-16", newline="\r\n")
+    (tmp_path / "copy.toml").write_bytes(scenarios.find("one_forged_yes").read_bytes())
     ran = cli("grade", *sorted(tmp_path.glob("*.toml")))
     assert ran.status == 2
     assert [ran.out.count(f" {word} ") for word in ("unreadable", "solved", "proven")] == [1, 1, 1]
