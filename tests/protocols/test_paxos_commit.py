@@ -58,7 +58,7 @@ def test_nor_if_leaders_take_over(setup: dict[str, int]) -> None:
 def test_no_random_faults_break_it(colocated: str, faster: bool) -> None:
     setup = {"colocated": colocated, "faster": faster}
     chaos = {"loss": 0.2, "duplicate": 0.1, "crash": 1}
-    summary = simulate(COMMIT, 5, setup=setup, schedule="random", **chaos)  # type: ignore[arg-type]
+    summary = simulate(COMMIT, 5, setup=setup, schedule="random", **chaos)
     assert not summary.violations
 
 

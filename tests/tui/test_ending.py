@@ -47,10 +47,13 @@ killed.GRACE = 0.2
 
 
 def start(
-    name: str | None = "consensus/px_duel", before: str = "", resume: bool = False
+    name: str | None = "consensus/px_duel",
+    before: str = "",
+    resume: bool = False,
+    until: int | None = None,
 ) -> pexpect.spawn[str]:
     """The app on a terminal of its own."""
-    until = 0 if name == "consensus/px_duel" else None  # from its beginning
+    until = 0 if name == "consensus/px_duel" else until  # from its beginning
     script = RUN.format(name=name, before=before, resume=resume, until=until)
     root = str(Path(__file__).parents[2])
     known = {name: value for name, value in os.environ.items() if name not in SIZE}
@@ -167,5 +170,15 @@ def test_no_frames_queue_for_a_terminal_that_does_not_take_them() -> None:
     sleep(3)
     child.send("r")
     assert 10_000 < read(child) < 130_000  # of which the system keeps 64 kB
+    child.send("q")
+    assert ended(child)[1] == 0
+
+
+@pytest.mark.parametrize(("until", "part"), [(2, "3 of 8"), (99, "8 of 8")])
+def test_until_selects_a_part_of_a_course(until: int, part: str) -> None:
+    child = start("courses/cap", until=until)
+    child.expect_exact("40 minutes")
+    child.send(" ")
+    child.expect_exact(part)
     child.send("q")
     assert ended(child)[1] == 0
