@@ -52,7 +52,7 @@ KEPT = 20_000
 class DiagramStep(NamedTuple):
     """A step, who was down after it, the step that sent what it is about, if any, and whether a
     link was cut after it; `late` tells that the receiver had got a message meanwhile that was sent
-    after this one.
+    after this one, or that its round had ended.
 
     Messages that were sent on starting have the cause 0.
     """
@@ -101,7 +101,10 @@ class StepLog:
         if cause is None or moment.event.action != "deliver":
             return False
         between = (self[n] for n in range(max(cause, step - PATIENCE) + 1, step))
-        return any(m.event.dst == dst and (m.cause or 0) > cause for m in between)
+        return any(
+            m.event.action == "tick" or (m.event.dst == dst and (m.cause or 0) > cause)
+            for m in between
+        )
 
     def _forget(self) -> None:
         """What was told while something was under way that could not be done in the end."""

@@ -2,9 +2,11 @@
 
 from contextlib import suppress
 
+from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
 from playground.forms import fault_forms
 from playground.forms.suggest import completions, possible
+from playground.scripts.playback import Playback
 from playground.scripts.until import until
 from playground.session.session import Session
 from playground.session_search import search_request
@@ -373,3 +375,11 @@ def test_a_message_that_others_have_overtaken_is_late() -> None:
     session.say("deliver Prepare p1>*")
     log = StepLog(session)
     assert [log.row(n).late for n in range(1, 7)] == [False, False, False, True, False, False]
+
+
+def test_a_message_that_has_missed_its_round_is_late() -> None:
+    playback = Playback(scenario.load(scenarios.find("om_async")))
+    for _ in playback.play():
+        pass
+    log = StepLog(playback.session)
+    assert [log[n].event.id for n in range(1, len(log) + 1) if log.row(n).late] == ["m6"]

@@ -38,7 +38,7 @@ SIGNS = (
     ("☠", "corrupt: its keys are yours"),
     ("✂", "crashes in the middle of its next step"),
     ("● ○", "in the diagram: a node ran; it ignored or rejected the message"),
-    ("╌", "in the diagram: a message that arrived after others that were sent later"),
+    ("╌", "in the diagram: a message that was overtaken, or has missed its round"),
     ("×", "a message lost"),
     ("‶", "a copy, or an old message again"),
     ("!", "a forgery"),
