@@ -37,6 +37,8 @@ def keymap(config: Config) -> dict[str, str]:
     for an action that there is not, a key that can't be, and two actions that share one."""
     screens = (PLAY, MENU, LECTURE, COMPARE, COURSE)
     known = {action.name for screen in screens for action in screen}
+    established = {action.name for screen in screens for action in screen if not action.yields}
+    fallbacks = dict.fromkeys(known - established, "") | FALLBACKS
     found: dict[str, str] = {}
     for name, keys in config.wishes.items():
         if name not in known:
@@ -50,9 +52,12 @@ def keymap(config: Config) -> dict[str, str]:
     for name, keys in [*found.items()]:
         for key in keys.split(","):
             others = _owners(screens, found, name, key)
-            found |= {o: FALLBACKS[o] for o in others if o in FALLBACKS and o not in found}
+            found |= {o: fallbacks[o] for o in others if o in fallbacks and o not in found}
     for name in config.wishes:
-        checked = STRICT if any(a.name == name for screen in STRICT for a in screen) else screens
+        checked: Sequence[Sequence[UserAction]] = screens
+        if name in established:
+            strict = any(a.name == name for screen in STRICT for a in screen)
+            checked = [[a for a in s if not a.yields] for s in (STRICT if strict else screens)]
         for key in found[name].split(","):
             if others := _owners(checked, found, name, key):
                 them = "it" if len(others) == 1 else "them"
