@@ -18,7 +18,7 @@ from playground.session.verdicts import Word
 from playground.text.styled_text import line, prose, visible, width
 from playground.text.terms import TERMS, explained
 from playground.tui.dialogs.pick_screen import Item
-from playground.tui.keys.actions import GROUPS, Group, UserAction
+from playground.tui.keys.actions import GROUPS, UserAction
 from playground.tui.keys.keynames import printed
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import StoryPane
@@ -103,7 +103,7 @@ def pane_help(pane: Widget | None) -> list[Item]:
 class _Row(NamedTuple):
     """A row of the help; `id` is the action that is chosen with it, "" for none."""
 
-    group: Group
+    group: str
     keys: str
     label: str
     help: str

@@ -10,7 +10,7 @@ from playground.protocol import Pid
 from playground.text.errors import BadInput
 from playground.text.styled_text import line
 from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import PLAY, Group
+from playground.tui.keys.actions import PLAY
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
@@ -58,7 +58,7 @@ class Dialogs(Part):
         page = pages.help_page(PLAY, self.play.focused)
         self.play.app.push_screen(pick_screen.HelpScreen(page), self.chosen)
 
-    def offer(self, group: Group) -> None:
+    def offer(self, group: str) -> None:
         """The actions of a group, to be chosen by mouse or by their keys."""
         actions = [a for a in PLAY if a.group == group]
         items = [
