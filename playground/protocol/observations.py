@@ -46,6 +46,10 @@ class NodeStep(Record):
     effects: Iterable[Effect]
 
 
+Happening = NodeStep
+"""The name of NodeStep in version 0.1."""
+
+
 @dataclass(frozen=True)
 class Observation(Generic[F]):
     """A set of facts that only grows: (pid, fact) for each fact seen so far."""

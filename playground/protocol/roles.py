@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field, fields
-from typing import Any, ClassVar, TypeVar, dataclass_transform, overload
+from dataclasses import MISSING, dataclass, field, fields
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, dataclass_transform, overload
 from warnings import warn
 
 from playground.protocol.crypto import Signed, Tagged
@@ -30,8 +30,28 @@ from playground.protocol.events import (
     dotted,
 )
 from playground.protocol.fields import GIVEN, First, assigned_in, first_value, is_given
+from playground.protocol.fields import layer as layer
+from playground.protocol.fields import stable as stable
 from playground.protocol.handlers import Heard, own_handlers
+from playground.protocol.handlers import upon as upon
 from playground.values import Instant, Map, fixed, naturally
+
+# Protocol files may import these from here.  Their module imports this one, so they load lazily.
+if TYPE_CHECKING:
+    from playground.protocol.nodes import Ask as Ask
+    from playground.protocol.nodes import Layers as Layers
+    from playground.protocol.nodes import Nodes as Nodes
+    from playground.protocol.nodes import majority as majority
+    from playground.protocol.nodes import pids as pids
+else:
+
+    def __getattr__(name: str) -> Any:
+        if name not in ("Ask", "Layers", "Nodes", "majority", "pids"):
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        from playground.protocol import nodes
+
+        return getattr(nodes, name)
+
 
 R = TypeVar("R", bound="Role")
 B = TypeVar("B")
@@ -44,8 +64,8 @@ _MUTABLE: dict[type[Any], str] = {
 }
 
 
-_YIELDING = frozenset({"choose", "original"})
-"""Methods of Role that came after protocols were written: a role may use their names itself."""
+_YIELDING = frozenset({"blank", "choose", "original", "volatile_fields"})
+"""Attributes of Role that some versions lacked, so a role may use these names itself."""
 
 
 @dataclass_transform()
@@ -71,6 +91,7 @@ class Role(_Record):
     pid: Pid
     handlers: ClassVar[dict[type[Event], str]] = {}
     stable_fields: ClassVar[frozenset[str]] = frozenset()
+    volatile_fields: ClassVar[dict[str, Any]] = {}  # the plain defaults that a crash restores
     layers: ClassVar[tuple[str, ...]] = ()
     _first_values: ClassVar[dict[str, First]] = {}
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
@@ -84,6 +105,11 @@ class Role(_Record):
         super().__init_subclass__()
         cls.stable_fields = frozenset(f.name for f in fields(cls) if "stable" in f.metadata)
         declared = fields(cls)
+        cls.volatile_fields = {
+            f.name: f.default
+            for f in declared
+            if f.default is not MISSING and f.name not in cls.stable_fields
+        }
         own = assigned_in(vars(cls))
         cls._assigned |= own
         cls._given = tuple(f.name for f in declared if is_given(f, cls._assigned))
@@ -126,6 +152,11 @@ class Role(_Record):
         """The names of the fields that can change, in the order of the class."""
         return tuple(cls._first_values)
 
+    def blank(self) -> dict[str, Any]:
+        """Return the initial value of each variable, as after a crash that also loses the disk."""
+        initial = erased(self)
+        return {name: getattr(initial, name) for name in self.variables()}
+
     def start(self) -> None:
         """Called once, when the system starts."""
 
@@ -145,14 +176,14 @@ class Role(_Record):
             effects.extend([Send(pid, message) for pid in pids])
 
     @overload
-    def request(self, layer: str, asked: Input | Tick, /) -> None: ...
+    def request(self, layer: str, asked: Input | Tick) -> None: ...
     @overload
     def request(self, layer: str, key: Any, asked: Input, /) -> None: ...
-    def request(self, layer: str, *asked: Any) -> None:
+    def request(self, layer: str, *given: Any, asked: Any = None) -> None:
         """Ask something of a layer below; it reacts right after this handler.  Where many layers
         have that name, the key says which one.  To a layer that works in rounds you may also say
         that one is over: `Tick()`."""
-        *key, event = asked
+        *key, event = given if asked is None else (*given, asked)
         effects = self._running() if isinstance(event, Tick) else self._running(Input, event)
         if layer not in self.layers or len(key) != (layer in self._makers):
             like = f"({layer!r}, {'key, ' * (layer in self._makers)}{type(event).__name__}(...))"
@@ -354,8 +385,8 @@ def below(node: Role) -> list[tuple[Path, Role]]:
 def stack(node: Role) -> Iterator[tuple[Path, Role]]:
     """The node and the layers in it, each with the path that leads to it, from the top down."""
     yield (), node
-    for place, layer in below(node) if node.layers else ():
-        for path, part in stack(layer):
+    for place, lower in below(node) if node.layers else ():
+        for path, part in stack(lower):
             yield (*place, *path), part
 
 
@@ -440,13 +471,18 @@ def with_layer(node: R, place: Path, layer: Role) -> R:
     return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
 
 
-def written(node: R, write: Write, after: Role) -> R:
+def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
     """A copy of `node` with this on its disk; `after` is the node after the step, with the layers
-    that were made in it."""
+    that were made in it.  In a mapping, the fields of layers have dotted names."""
+    if not isinstance(write, Write):
+        for name, value in write.items():
+            *path, last = name.split(".")
+            node = written(node, Write({last: value}, tuple(path)))
+        return node
     if not write.path:
         return with_fields(node, write.values)
     place, rest = place_of(node, write.path)
-    made = layer_at(after, place)
+    made = layer_at(node if after is None else after, place)
     if made is None:  # and given up again
         return node
     held = dict(below(node)).get(place) or erased(made)
@@ -455,8 +491,8 @@ def written(node: R, write: Write, after: Role) -> R:
 
 def forgotten(node: R) -> R:
     """What a crash leaves of a node."""
-    for place, layer in below(node):
-        node = with_layer(node, place, forgotten(layer))
+    for place, lower in below(node):
+        node = with_layer(node, place, forgotten(lower))
     left = with_fields(node, {})
     _reset(left, [name for name in node._first_values if name not in node.stable_fields])
     return left
@@ -465,8 +501,8 @@ def forgotten(node: R) -> R:
 def erased(node: R) -> R:
     """What a crash leaves that loses the disk, too."""
     left = with_fields(node, dict.fromkeys(node._makers, Map()))
-    for place, layer in below(left):
-        left = with_layer(left, place, erased(layer))
+    for place, lower in below(left):
+        left = with_layer(left, place, erased(lower))
     _reset(left, node._first_values)
     return left
 

@@ -132,12 +132,7 @@ class Client(Role):
             self.output(Returned(found))
 
     def newest(self) -> Value | None:
-        """If neither of two has seen all that the other has, nobody can tell: then any."""
-        seen, found = Map[Pid, int](), None
-        for vv, value in self.answers.values():
-            if covers(vv, seen):
-                seen, found = vv, value
-        return found
+        return newest(self.answers)
 
     @upon(Stored)
     def ack(self, src: Pid, n: Nonce, t: Time = ZERO) -> None:
@@ -321,6 +316,15 @@ class QuorumServer(Server):
         if t > self.t:
             self.vv, self.last, self.value, self.conflict = version
             self.t = t
+
+
+def newest(answers: Map[Pid, Found]) -> Value | None:
+    """Return the value with the latest version vector; of concurrent ones, any."""
+    seen, found = Map[Pid, int](), None
+    for vv, value in answers.values():
+        if covers(vv, seen):
+            seen, found = vv, value
+    return found
 
 
 def covers(one: Vector, other: Vector) -> bool:

@@ -127,6 +127,10 @@ class Client(Role):
             self.todo, self.reading, self.task = value, value is None, None
             self.look()
 
+    def write(self) -> None:
+        """The name of `act` in version 0.1, which subclasses may call."""
+        self.act()
+
     def busy(self) -> bool:
         return self.reading or self.todo is not None
 

@@ -83,6 +83,9 @@ class Holder(Role):
         """You no longer own anything; and no answer to a request from your last life is for you."""
         self.incarnation += 1
 
+    def owns(self) -> bool:
+        return self.owns_at(self.local_time())
+
     def owns_at(self, now: Instant) -> bool:
         """May it act as the owner, when its clock shows this?"""
         return self.expiry is not None and now < self.expiry
