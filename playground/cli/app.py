@@ -102,6 +102,7 @@ def playground(
 
     With the name of a scenario, protocol, comparison or course, this opens it on the screen;
     without a name, it opens the menu. Where there is no terminal, it is played as plain text.
+    A protocol takes sizes, options and known bugs: playground raft --set n=5.
     """
     ctx.obj = resume
     if ctx.invoked_subcommand:

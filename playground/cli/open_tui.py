@@ -7,6 +7,7 @@ from typing import Annotated
 import typer
 
 from playground.cli import names, opening
+from playground.cli.simulate import Sets, settings
 
 Until = Annotated[
     int | None, typer.Option(min=0, metavar="N", help="Open after step N of the script.")
@@ -24,7 +25,8 @@ def command(
         ),
     ],
     until: Until = None,
+    setup: Sets = None,
     resume: Annotated[bool, typer.Option("--resume", hidden=True)] = False,
 ) -> int:
     """Open a scenario or protocol on the screen; without a terminal, play it as plain text."""
-    return opening.open_screen(name, resume or bool(ctx.obj), until)
+    return opening.open_screen(name, resume or bool(ctx.obj), until, settings(setup or []))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import sys
 from pathlib import Path
-from typing import Literal
+from typing import Any, Literal
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.cli import names
@@ -41,23 +41,45 @@ def open_follower(kind: Literal["notes", "audience"]) -> int:
     return run(follow=kind)
 
 
-def open_screen(name: str | None = None, resume: bool = False, until: int | None = None) -> int:
+def open_screen(
+    name: str | None = None,
+    resume: bool = False,
+    until: int | None = None,
+    setup: dict[str, Any] | None = None,
+) -> int:
     """The screen, after the step `until` of the script; returns the exit status.  Raises BadInput
     for a name that is neither, before there is a screen."""
     if resume and name is not None:
         raise BadInput("--resume continues the last session, so it takes no name")
+    if setup and name is not None:
+        _check_setup(name, setup)
     if not terminal():
         if resume:
             raise BadInput("a session can only be resumed on a terminal")
         if sys.stdout.isatty() and sys.stderr.isatty():
             # whoever sits there may have expected the screen
             sys.stderr.write(f"playground: {_lacking()}, so this is the run as plain text.\n")
-        return _as_text(DEFAULT if name is None else name, until)
+        return _as_text(DEFAULT if name is None else name, until, setup or {})
     if name is not None:
         must_be_known(name)
     from playground.tui.launch import run
 
-    return run(name, resume, until)
+    return run(name, resume, until, setup=setup)
+
+
+def _check_setup(name: str, setup: dict[str, Any]) -> None:
+    """Raise BadInput unless `name` is a protocol that can be played with these settings."""
+    from playground.catalog import catalog, scenario, settings
+
+    must_be_known(name)
+    if courses.exists(name) or comparisons.exists(name):
+        raise BadInput(f"--set needs a protocol, and {name} is not one; see playground list")
+    if scenarios.exists(name):
+        protocol = scenario.load(scenarios.find(name)).scenario.protocol
+        raise BadInput(
+            f"the script of {name} depends on its own set-up; use --set with {protocol} instead"
+        )
+    settings.playable_nodes(catalog.load(name), setup)
 
 
 def terminal() -> bool:
@@ -84,7 +106,7 @@ def must_be_known(name: str) -> None:
     raise BadInput(unlisted("scenario or protocol", name, dict.fromkeys(known)))
 
 
-def _as_text(name: str, until: int | None = None) -> int:
+def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
     if courses.exists(name):
         from playground.cli import course
 
@@ -106,5 +128,5 @@ def _as_text(name: str, until: int | None = None) -> int:
     from playground.scripts.playback import Playback
 
     must_be_known(name)
-    scenario = outline(load(name))
+    scenario = outline(load(name), setup)
     return PlaybackPrinter(Playback(parse(dump(scenario), Path(name)))).play()

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.scenario import Scenario, ScenarioStep
 from playground.scripts.simulate import workload
 from playground.session.session import Session
 from playground.text import commands as c
+from playground.values import Map
 
 
-def outline(protocol: ProtocolFile) -> Scenario:
+def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenario:
     """What is usually asked, finish, and all that is true of the properties then."""
-    session = Session(protocol)
+    session = Session(protocol, setup)
     lines = workload(session)
     for line in lines:
         session.say(line)
@@ -21,6 +25,7 @@ def outline(protocol: ProtocolFile) -> Scenario:
         title=protocol.title.partition(":")[0],
         protocol=protocol.name,
         lesson=protocol.title,
+        setup=session.setup,
         step=[
             *asked,
             ScenarioStep(say="Everything happens in a fair order, to the end.", do=["finish"]),

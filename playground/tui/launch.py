@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from io import TextIOWrapper
-from typing import TYPE_CHECKING, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from playground.catalog import comparisons, courses
 from playground.catalog import config as config_file
@@ -40,6 +40,7 @@ def run(
     resume: bool = False,
     until: int | None = None,
     follow: Follower | None = None,
+    setup: dict[str, Any] | None = None,
 ) -> int:
     """Opens the screen, after the step `until` of the script, or what follows a lecture elsewhere;
     returns the exit status.  Raises BadInput before it is open."""
@@ -62,7 +63,8 @@ def run(
     elif resume:
         app = _resumed(last_left(), config)
     else:
-        app = Playground(game=game.OpenSession.open(name, until) if name else None, config=config)
+        opened = game.OpenSession.open(name, until, setup) if name else None
+        app = Playground(game=opened, config=config)
     status = app.run()
     if app.game is not None:
         app.game.close()

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Generator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
+from playground.catalog.settings import assignments
 from playground.scripts.expectations import Expectation
 from playground.scripts.journal import Journal, Resumed
 from playground.scripts.playback import Playback, Played, Taken
@@ -50,9 +51,11 @@ class OpenSession:
         self.hues.complete(session.protocol)
 
     @classmethod
-    def open(cls, name: str, until: int | None = None) -> OpenSession:
+    def open(
+        cls, name: str, until: int | None = None, setup: dict[str, Any] | None = None
+    ) -> OpenSession:
         """A scenario after so many steps of its script, by default where it wants to be opened; or
-        a protocol with its workload asked.  Raises BadInput."""
+        a protocol in this `setup`, with its workload submitted.  Raises BadInput."""
         if scenarios.exists(name):
             playback = Playback(scenario.load(scenarios.find(name)))
             game = cls(playback.session, playback, Journal.begin(playback.session, playback))
@@ -60,15 +63,18 @@ class OpenSession:
             return game
         if until:
             raise BadInput(f"{name} has no script, of which --until could name a step")
+        return cls.free_play(catalog.load(name), setup or {})
+
+    @classmethod
+    def free_play(cls, protocol: catalog.ProtocolFile, setup: dict[str, Any]) -> OpenSession:
+        """Start a protocol without a script and submit its workload.  Raises BadInput."""
         from playground.scripts.simulate import workload
 
-        session = Session(catalog.load(name))
-        game = cls(session, None, Journal.begin(session, None))
-        for line in workload(session):
+        session = Session(protocol, setup)
+        lines = workload(session)
+        for line in lines:
             session.say(line)
-            game.hues.hear(line)
-        game.hues.complete(session.protocol)
-        return game
+        return cls(session, None, Journal.begin(session, None, past=lines))
 
     @classmethod
     def example(cls, name: str) -> OpenSession:
@@ -108,7 +114,9 @@ class OpenSession:
             return self._title
         if self.playback:
             return self.playback.scenario.title
-        return self.session.protocol.title.partition(":")[0]
+        name = self.session.protocol.title.partition(":")[0]
+        setup = ", ".join(assignments(self.session.setup))
+        return f"{name} ({setup})" if setup else name
 
     @property
     def following(self) -> course.CoursePlace | None:

@@ -1,0 +1,53 @@
+"""Sizes, options and known bugs that a user chooses with `--set` or in the set-up form."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from playground.text.errors import BadInput
+
+if TYPE_CHECKING:
+    from playground.catalog.catalog import ProtocolFile
+    from playground.protocol import Nodes
+
+MAX_NODES = 50
+"""The largest cluster that settings may ask the screen for; scenario files may have more."""
+
+
+def setting(typed: str) -> int | bool | str:
+    """Convert a typed value to what a scenario file would hold."""
+    if re.fullmatch(r"-?\d{1,9}", typed):
+        return int(typed)
+    return {"true": True, "false": False}.get(typed, typed)
+
+
+def assignments(setup: Mapping[str, Any]) -> list[str]:
+    """Write each setting as `name=value`."""
+    return [f"{k}={str(v).lower() if isinstance(v, bool) else v}" for k, v in setup.items()]
+
+
+def playable_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
+    """Create the nodes of a set-up.  Raises BadInput if it is invalid or too large to show."""
+    numbers = {name: value for name, value in setup.items() if type(value) is int}
+    # Building a huge cluster takes long, and a number may be a size or just a timeout.  Smaller
+    # values reveal which it is.
+    for cap in (8, 16, 64, 256):
+        if capped := {name: cap for name, value in numbers.items() if value > cap}:
+            smaller: Nodes = []
+            with suppress(BadInput):
+                smaller = protocol.setup({**setup, **capped})
+            _check_size(protocol, setup, smaller)
+    nodes = protocol.setup(setup)
+    _check_size(protocol, setup, nodes)
+    return nodes
+
+
+def _check_size(protocol: ProtocolFile, setup: Mapping[str, Any], nodes: Nodes) -> None:
+    if len(nodes) > MAX_NODES and len(nodes) > len(protocol.setup()):
+        raise BadInput(
+            f"{', '.join(assignments(setup))} needs more than {MAX_NODES} nodes; "
+            "choose a smaller size, or use playground simulate"
+        )
