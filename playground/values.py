@@ -6,7 +6,7 @@ import json
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import fields
-from enum import Enum
+from enum import Enum, Flag
 from fractions import Fraction
 from functools import lru_cache
 from typing import Any, NoReturn, TypeVar, dataclass_transform, overload
@@ -199,6 +199,7 @@ def text(value: Any) -> str:
         case bool():
             return "true" if value else "false"
         case str():
+            value = str.__str__(value)  # a plain str, also for a subclass or a StrEnum
             return value if _BARE.fullmatch(value) and value not in _RESERVED else quoted(value)
         case Fraction():
             return _decimal(value)
@@ -210,8 +211,14 @@ def text(value: Any) -> str:
         case Map():
             pairs = sorted(((text(k), text(v)) for k, v in value.items()), key=_by_key)
             return "{" + ", ".join(f"{k}: {v}" for k, v in pairs) + "}"
+        case Flag():
+            return text(value.name or 0)  # a combination is "A|B"; the empty flag has no name
         case Enum():
             return value.name
+        case int():
+            return int.__repr__(value)  # a subclass's own repr could not be read back
+        case float():
+            return float.__repr__(value)
         case _ if not isinstance(value, Record) and (parts := parts_of(value)) is not None:
             return f"{type(value).__name__}({', '.join(map(text, parts.values()))})"
         case _:

@@ -144,7 +144,10 @@ def schema() -> dict[str, Any]:
 
 
 def dump(scenario: Scenario) -> str:
-    """The scenario as TOML."""
+    """Return the scenario as TOML. Every step has a `say` key, ready to be filled in."""
     import tomli_w  # only who saves waits for it
 
-    return tomli_w.dumps(msgspec.to_builtins(scenario), multiline_strings=True)
+    table = msgspec.to_builtins(scenario)
+    if scenario.step:
+        table["step"] = [{"say": "", **step} for step in table["step"]]
+    return tomli_w.dumps(table, multiline_strings=True)

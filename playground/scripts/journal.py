@@ -20,7 +20,7 @@ import msgspec
 
 from playground.catalog import catalog, scenario
 from playground.catalog.scenario import Assumptions, assumptions_of
-from playground.scripts.last_session import DAMAGED, SCRIPT, alive, folder, read
+from playground.scripts.last_session import DAMAGED, JOIN, SCRIPT, alive, folder, read
 from playground.scripts.playback import Playback
 from playground.session.long_run import Cancelled, LongTask, Parts, carry_out
 from playground.session.session import Session
@@ -89,6 +89,10 @@ class Journal:
     def script(self, done: int, first: int) -> None:
         """So many steps of the script are done now; the last began after the step `first`."""
         self._write(f"{SCRIPT}{done} {first}")
+
+    def join(self, first: int) -> None:
+        """Record that all steps after `first` belong to one user command."""
+        self._write(f"{JOIN}{first}")
 
     def close(self) -> None:
         """Nothing more will be written; a journal without a command of its own is not worth
@@ -179,6 +183,9 @@ def _again(
             if line.startswith(SCRIPT):
                 _mark(playback, line)
                 told.append(line)
+            elif joined := re.fullmatch(f"{JOIN}([0-9]{{1,9}})", line):
+                session.history.branch.join(int(joined[1]), session.state.step)
+                told.append(line)
             else:
                 yield from carry_out(session, [parse(line)], _refuse, done)
             done += _weight(line)
@@ -208,7 +215,7 @@ def _mark(playback: Playback | None, line: str) -> None:
 
 def _weight(line: str) -> int:
     """About how many steps it takes, told without reading it as a command."""
-    if line.startswith(SCRIPT):
+    if line.startswith((SCRIPT, JOIN)):
         return 0
     run = re.search(r"(?:fifo|random|bivalent) (\d{1,18})$", line)
     return int(run.group(1)) if run else 1

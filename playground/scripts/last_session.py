@@ -19,6 +19,9 @@ SCRIPT = "# script "
 """Begins a line that says how many steps of the scenario's script were done by then, and after
 which step of the session the last of them began."""
 
+JOIN = "# join "
+"""Begins a line that says that all steps after the given one belong to one user command."""
+
 DAMAGED = re.compile("[\udc80-\udcff]")
 """What stands for a byte that is no text."""
 
@@ -41,7 +44,7 @@ def left(where: Path | None = None) -> LastSession | None:
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
-            steps = len([line for line in lines if not line.startswith(SCRIPT)])
+            steps = len([line for line in lines if not line.startswith((SCRIPT, JOIN))])
             title = about["title"]
         except (OSError, ValueError, KeyError):
             continue

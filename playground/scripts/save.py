@@ -14,6 +14,7 @@ import msgspec
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
 from playground.scripts.expectations import SUMS
+from playground.scripts.fields import compared
 from playground.session.events import spell
 from playground.session.session import Session
 from playground.session.state import State
@@ -26,8 +27,8 @@ from playground.values import text
 CROWDED = 500
 """With more messages in flight than this a script names them by their ids alone."""
 
-APART = 100
-"""So many commands in a row become a step of the script each."""
+SEPARATE = 1000
+"""Consecutive commands that are saved as a step each. Earlier ones share one step."""
 
 
 def file_of(name: str) -> Path:
@@ -61,8 +62,7 @@ def _scenario(
     end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
     end["outside"] = session.outside()
     for pid in world.rules.pids:
-        node = world.nodes[pid]
-        end |= {f"{pid}.{name}": text(value) for name, value, _ in variables(node)}
+        end |= _fields(session, pid)
         if pid not in SUMS:
             end[pid] = "down" if pid in world.down else "up"
     return Scenario(
@@ -76,13 +76,26 @@ def _scenario(
     )
 
 
+def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
+    """Yield an expectation for each field of a node.
+
+    A value that the notation cannot read back, such as an enum in an `int` field, is left out:
+    its expectation would make the saved file fail.
+    """
+    for name, value, _ in variables(session.world.nodes[pid]):
+        written = text(value)
+        with suppress(BadInput):
+            if compared(session, pid, name, written).holds(session.state):
+                yield f"{pid}.{name}", written
+
+
 def _steps(
     lines: Sequence[str], told: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
 ) -> list[ScenarioStep]:
     """What the script told, and what was done besides it; `ends` are the ends of commands."""
     steps: list[ScenarioStep] = []
     here = 0
-    for taken, step in told:
+    for taken, step in _surviving(told, len(lines)):
         first, last = taken.start - 1, taken.stop - 1
         steps += _own(lines, here, first, ends)
         steps.append(
@@ -92,13 +105,24 @@ def _steps(
     return [*steps, *_own(lines, here, len(lines), ends)] or [ScenarioStep()]
 
 
+def _surviving(
+    told: Sequence[tuple[range, ScenarioStep]], end: int
+) -> list[tuple[range, ScenarioStep]]:
+    """Leave out the script steps that go back in time, and those that they undid."""
+    kept = []
+    for taken, step in reversed(told):
+        if taken.start <= taken.stop <= end + 1:
+            kept.append((taken, step))
+            end = taken.start - 1
+    return kept[::-1]
+
+
 def _own(
     lines: Sequence[str], first: int, last: int, ends: Sequence[int]
 ) -> Iterator[ScenarioStep]:
-    """A step for each command, as they were seen one after the other; of very many the first ones
-    are the way there, in one."""
+    """Yield one step for each user command between two session steps."""
     if first < last:
-        between = [end for end in ends if first < end < last][-APART:]
+        between = [end for end in ends if first < end < last][-SEPARATE:]
         for begin, end in pairwise([first, *between, last]):
             yield ScenarioStep(do=list(lines[begin:end]))
 

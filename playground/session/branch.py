@@ -64,6 +64,20 @@ class Branch:
         """The steps up to this one with which a command ended, in their order."""
         return sorted({e for branch, last in self.chain(step) for e in branch.ends if e <= last})
 
+    def join(self, first: int, last: int) -> bool:
+        """Make the steps after `first` up to `last` one command. Return whether that is new."""
+        # After a partial undo, no command has ended at `first` yet.
+        joined = first > 0 and not any(
+            first in b.ends for b, end in self.chain(last) if first <= end
+        )
+        if joined:
+            self.ends.append(first)
+        for branch, limit in self.chain(last) if last > first + 1 else ():
+            kept = array("q", (e for e in branch.ends if not first < e < min(last, limit + 1)))
+            joined |= len(kept) < len(branch.ends)
+            branch.ends = kept
+        return joined
+
     def downs_until(self, step: int) -> Iterator[tuple[int, frozenset[Pid]]]:
         """Who is down, and since when just those, the latest first; 0 is the beginning."""
         for branch, last in self.chain(step):

@@ -12,11 +12,13 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from enum import Enum
+from contextlib import suppress
+from enum import Enum, Flag
 from fractions import Fraction
-from functools import lru_cache
+from functools import lru_cache, reduce
+from operator import or_
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
+from typing import Annotated, Any, Literal, NewType, TypeVar, Union, get_args, get_origin
 from typing import get_type_hints as _get_type_hints
 
 from playground.protocol import Event, Layers, Map, Role, Signed, Tagged
@@ -220,6 +222,8 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
         return conform(tree, args[0], known)
+    if isinstance(kind, NewType):
+        return conform(tree, kind.__supertype__, known)
     if origin in (Union, UnionType):
         return _either(tree, args, known)
     if origin is Literal:
@@ -339,6 +343,10 @@ def _member(tree: BareWord | Quoted, kind: type[Enum]) -> Enum:
     for member in kind:
         if _plain(tree) in (member.name, *([member.value] if isinstance(member, str) else [])):
             return member
+    if issubclass(kind, Flag):
+        names = [] if _plain(tree) == "0" else _plain(tree).split("|")
+        with suppress(KeyError):
+            return reduce(or_, (kind[name] for name in names), kind(0))
     raise Misfit(unknown(kind.__name__, _plain(tree), [member.name for member in kind]))
 
 
@@ -359,6 +367,10 @@ def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
             return Fraction(word)
         if kind is float and re.fullmatch(r"-?\d+(\.\d+)?(e[+-]?\d+)?", word):
             return float(word)
+    for base in (str, int, float):
+        if isinstance(kind, type) and issubclass(kind, base) and kind not in (base, bool):
+            with suppress(TypeError, ValueError):  # the subclass may validate its value
+                return kind(_atom(tree, base))
     raise Misfit(f"{tree} is not {name_of(kind)}")
 
 

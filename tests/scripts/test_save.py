@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import islice
 from pathlib import Path
 
+import pytest
+
 from playground.catalog import scenarios
 from playground.catalog.catalog import load as load_protocol
 from playground.catalog.scenario import dump, load, parse
@@ -129,3 +131,73 @@ def test_what_a_traitor_remembers_is_saved_and_played_again(tmp_path: Path) -> N
     again = Playback(load(tmp_path / "saved.toml"))
     assert [*again.play()] and "s.lies" in again.scenario.end
     assert [e for e in again.end() if not e.ok] == []
+
+
+@pytest.mark.parametrize("steps", range(1, 7))
+def test_a_script_that_goes_back_in_time_is_saved_as_the_run_that_remains(steps):
+    play = playback(BACK)
+    list(play.play(steps))
+    again(play)
+
+
+SUBCLASSES = """
+"A node that stores a value."
+from enum import Enum, Flag, IntEnum, StrEnum
+from typing import NewType
+from playground.protocol import Input, Map, Model, Role, upon
+
+class Name(str): pass
+class Count(int): pass
+class Ratio(float): pass
+class Pair(tuple): pass
+class Odd(int):
+    def __repr__(self): return "<odd>"
+class Word(StrEnum): ON = "on"
+class Mixed(str, Enum): ON = "on"
+class Level(IntEnum): HIGH = 2
+class Mode(Flag): R = 1; W = 2
+Term = NewType("Term", int)
+
+class Put(Input): value: KIND
+
+class Store(Role):
+    value: KIND = VALUE
+
+    @upon(Put)
+    def put(self, value): self.value = value
+
+def setup(): return [Store("s")]
+def model(nodes): return Model()
+def workload(nodes): return []
+"""
+
+
+@pytest.mark.parametrize(
+    ("kind", "value", "written"),
+    [
+        ("Name", "Name('a')", "a"),
+        ("str", "Name('a')", "a"),
+        ("Count", "Count(3)", "3"),
+        ("Ratio", "Ratio(0.5)", "0.5"),
+        ("Word", "Word.ON", "on"),
+        ("Map[Name, Mixed]", "Map({Name('a'): Mixed.ON})", "{a: on}"),
+        ("Level", "Level.HIGH", "HIGH"),
+        ("Mode", "Mode.R | Mode.W", '"R|W"'),
+        ("Mode", "Mode(0)", "0"),
+        ("Term", "Term(4)", "4"),
+        ("Odd", "Odd(1)", "1"),
+        ("int", "Level.HIGH", None),
+        ("Pair", "Pair((1, 2))", None),
+    ],
+)
+def test_subclasses_of_builtin_types_are_saved_and_replayed(tmp_path, kind, value, written):
+    source = tmp_path / "store.py"
+    source.write_text(SUBCLASSES.replace("KIND", kind).replace("VALUE", value))
+    session = Session(load_protocol(str(source)))
+    if written:
+        session.say(f"ask s Put value={written}")
+    write(as_scenario(session, "Saved"), tmp_path / "saved.toml")
+    replay = Playback(load(tmp_path / "saved.toml"))
+    list(replay.play())
+    assert replay.scenario.end.get("s.value") == written
+    assert all(each.ok for each in replay.end())

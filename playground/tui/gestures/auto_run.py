@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from textual.app import App
 from textual.timer import Timer
 
+from playground.session.state import State
 from playground.text import commands as c
 from playground.tui.gestures.part import Part
 
@@ -37,6 +38,7 @@ class AutoRun(Part):
         super().__init__(play)
         self._ticking: Timer | None = None
         self._speed = 1
+        self._reached: State | None = None  # by the last tick of this run
 
     @property
     def running(self) -> str:
@@ -45,6 +47,7 @@ class AutoRun(Part):
 
     def run_or_pause(self) -> None:
         if self._ticking is None:
+            self._reached = None
             self._start()
         else:
             self.pause()
@@ -76,7 +79,8 @@ class AutoRun(Part):
         broken = len(self.play.game.session.state.broken)
         steps = max(1, SPEEDS[self._speed] // FRAMES)
         command = c.StepCommand() if steps == 1 else c.RunCommand("fifo", steps)
-        wrong = self.play.commands.do(command)
+        wrong = self.play.commands.do(command, self.play.game.session.state is self._reached)
+        self._reached = self.play.game.session.state
         if wrong or len(self.play.game.session.state.broken) > broken:
             self.pause()
             self.play.notice(wrong or "paused: a property is violated")

@@ -6,7 +6,6 @@ from collections.abc import Callable, Sequence
 from shlex import quote
 from typing import TYPE_CHECKING, Any
 
-from playground.session.branch import Branch
 from playground.session.state import State
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -39,15 +38,18 @@ class Commands(Part):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
-        self._commands: list[tuple[Branch, int, int]] = []  # the steps after one, up to another
         self._problem: str | None = None
         self.done: tuple[State | None, str] = (None, "")
         """What the last command led to, and the command."""
 
-    def do(self, command: c.Command | str) -> str | None:
-        """Carry out a command; returns what is wrong with it, if anything."""
+    def do(self, command: c.Command | str, continues: bool = False) -> str | None:
+        """Execute a command and return what is wrong with it, if anything.
+
+        If it `continues` the previous command, both are undone and saved as one.
+        """
         session = self.play.game.session
         first, new = session.state.step, session.state.keys
+        began = self.play.game.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
             if isinstance(command, c.RunCommand) and command.long:
@@ -64,7 +66,7 @@ class Commands(Part):
         elif session.state.step == first:
             self.play.sync(self.play.since)  # what was just done is still what was just done
         else:
-            self.did(first)
+            self.did(began)
             self.play.commands.done = session.state, str(command)
             self.play.sync(first)
             if isinstance(command, c.EditCommand | c.ForgeCommand | c.ReplayCommand):
@@ -222,18 +224,8 @@ class Commands(Part):
     def did(self, first: int) -> None:
         """All that was done after the step `first` counts as one command."""
         history = self.play.game.session.history
-        self._commands.append((history.branch.owner(history.step), first, history.step))
-
-    @property
-    def began(self) -> int:
-        """The step after which the last command began, however many it took."""
-        history = self.play.game.session.history
-        known = [
-            first
-            for branch, first, last in self._commands
-            if first < history.step <= last and history.branch.owner(last) is branch
-        ]
-        return max(known, default=self.play.game.began)
+        if history.branch.join(first, history.step):
+            self.play.game.journal.join(first)
 
     def undo_command(self) -> None:
-        self.act(c.UndoCommand(max(self.play.game.session.state.step - self.began, 1)))
+        self.act(c.UndoCommand(max(self.play.game.session.state.step - self.play.game.began, 1)))

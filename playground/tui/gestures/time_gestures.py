@@ -52,7 +52,7 @@ class TimeGestures(Part):
         the diagram, or from before the last command, until now."""
         diagram, step = self.play.query_one(SpaceTime), self.play.game.session.state.step
         chosen = diagram.has_focus and diagram.step != step
-        since = diagram.step if chosen else self.play.commands.began
+        since = diagram.step if chosen else self.play.game.began
         self.play.dialogs.form(faults.changed, {"since": str(since)}, self._differences)
 
     def _differences(self, form: Form, values: dict[str, str]) -> list[Line]:

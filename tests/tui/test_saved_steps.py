@@ -1,0 +1,29 @@
+"""A saved scenario has one step for each user command."""
+
+from playground.catalog.scenario import load
+from playground.scripts import journal
+from playground.scripts.playback import Playback
+from tests.tui.driver import on_screen, playing
+
+
+def run(d, ticks):
+    for _ in range(ticks):
+        d.play.auto._tick()
+
+
+@on_screen
+async def test_a_run_and_an_action_on_marked_messages_are_one_step_each(home):
+    async with playing() as d:
+        await d.command("ask p1 Propose value=A")
+        await d.press("A", "d")
+        run(d, 4)
+        await d.press("u", "x")
+        run(d, 2)
+        await d.command("save mine")
+        replay = Playback(load(home / "mine.toml"))
+        assert [len(played.taken) for played in replay.play()] == [1, 3, 3, 1, 2]
+        assert replay.session.world == d.session.world
+        assert (home / "mine.toml").read_text().count('[[step]]\nsay = ""') == 5
+        assert journal.resume(d.play.game.journal.path).session.ends() == d.session.ends()
+        await d.press("U")
+        assert d.step == 8
