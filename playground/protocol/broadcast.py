@@ -25,6 +25,7 @@ from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Payload = Any
@@ -37,6 +38,7 @@ class Broadcast(Input):
     m: Payload
 
 
+@answers(Broadcast, text="delivered", same="m", anywhere=True)
 class Delivered(Decision):
     """The message may be acted upon."""
 

@@ -27,6 +27,7 @@ from playground.protocol.properties import (
     between,
     eventually,
 )
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Value = Literal["ATTACK", "RETREAT"]
@@ -40,6 +41,7 @@ class Command(Input):
     value: Value
 
 
+@answers(Command, anywhere=True, final=True)
 class Decided(Decision):
     value: Value
 

@@ -10,6 +10,7 @@ from typing import Any
 
 from playground.protocol.events import Effect, Input, Message, Output, Path, Pid, Request, Send
 from playground.protocol.records import Record
+from playground.protocol.replies import answers
 
 
 class Transmit(Input):
@@ -19,6 +20,7 @@ class Transmit(Input):
     body: Any
 
 
+@answers(Transmit, text="arrived", same="body", anywhere=True)
 class Arrived(Output):
     """This was sent by a node."""
 

@@ -26,6 +26,7 @@ from playground.protocol.properties import (
     between,
     eventually,
 )
+from playground.protocol.replies import answers, no_reply
 from playground.protocol.roles import Role
 from playground.protocol.showpieces import showpiece
 
@@ -37,22 +38,27 @@ class Begin(Input):
     """Commit the transaction, please."""
 
 
+@no_reply
 class PrepareNow(Input):
     """A deadline has come, or its work is done: it may prepare without being asked."""
 
 
+@no_reply
 class Refuse(Input):
     """It can't commit its part, and will vote "no" when it is asked."""
 
 
+@no_reply
 class ReadOnly(Input):
     """It has nothing to commit, and nothing to undo: it does not mind the outcome."""
 
 
+@no_reply
 class LocalAbort(Input):
     """It aborts on its own, which it may do as long as it has not voted "yes"."""
 
 
+@no_reply
 class Heuristic(Input, leaves="operator"):
     """An operator is tired of waiting, and decides by hand."""
 
@@ -69,10 +75,12 @@ class Voted(Output):
     vote: Ballot
 
 
+@answers(Begin, anywhere=True, final=True)
 class Decided(Decision):
     outcome: Outcome
 
 
+@answers(Lock, text="granted", same="tx")
 class Granted(Output):
     """The locks were free: another transaction has them now, and sees what this one did."""
 

@@ -24,6 +24,7 @@ from playground.protocol.properties import (
     at_most_one,
     eventually,
 )
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Value = str
@@ -33,6 +34,7 @@ class Propose(Input):
     value: Value
 
 
+@answers(Propose, anywhere=True, final=True)
 class Decided(Decision):
     value: Value
 

@@ -14,6 +14,7 @@ from playground.protocol.events import Decision, Input, Pid
 from playground.protocol.observations import outputs
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, at_most_one, eventually
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 
@@ -21,6 +22,7 @@ class Elect(Input):
     """There is no leader; find one."""
 
 
+@answers(Elect, anywhere=True)
 class Elected(Decision):
     leader: Pid
 

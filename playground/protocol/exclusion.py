@@ -18,6 +18,7 @@ from playground.protocol.events import Crashed, Decision, Input, Pid
 from playground.protocol.observations import Told, trace
 from playground.protocol.pictures import Bar, Timeline, periods, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Phase = Literal["out", "waiting", "inside"]
@@ -31,10 +32,12 @@ class Leave(Input):
     """It is done there."""
 
 
+@answers(Enter)
 class Entered(Decision):
     pass
 
 
+@answers(Leave)
 class Left(Decision):
     pass
 

@@ -22,6 +22,7 @@ from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Vid = int
@@ -35,6 +36,7 @@ class Leave(Input):
     """Be a member no longer."""
 
 
+@answers(Join, text="joined in view {vid}")
 class Installed(Decision):
     """From now on these are the members."""
 
@@ -42,6 +44,7 @@ class Installed(Decision):
     members: tuple[Pid, ...]
 
 
+@answers(Leave, text="left the group")
 class Excluded(Output):
     """The others go on without this process.  It may join again."""
 

@@ -29,6 +29,7 @@ from playground.protocol.properties import (
     always,
     eventually,
 )
+from playground.protocol.replies import answers
 from playground.protocol.roles import Role
 
 Slot = int
@@ -42,6 +43,7 @@ class Submit(Input):
     command: Command
 
 
+@answers(Submit, text="committed in slot {slot}", same="command", anywhere=True)
 class Committed(Decision):
     """This slot of the log will never hold anything else."""
 
@@ -55,6 +57,7 @@ class Confirm(Input):
     number: int
 
 
+@answers(Confirm, text="confirmed up to slot {slot}", same="number")
 class Confirmed(Output):
     """Up to this slot: nothing above it had been committed when it was asked."""
 

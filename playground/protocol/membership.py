@@ -6,8 +6,10 @@ from collections.abc import Collection
 
 from playground.protocol.events import Input, Pid
 from playground.protocol.model import Assumption
+from playground.protocol.replies import no_reply
 
 
+@no_reply
 class NewView(Input):
     """These processes are left; lead them to a new view."""
 

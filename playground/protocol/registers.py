@@ -30,18 +30,21 @@ from playground.protocol.observations import Told, Trace
 from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.records import Record
+from playground.protocol.replies import answers, one_at_a_time
 from playground.protocol.roles import Role
 
 Value = str | Record
 Key = str
 
 
+@one_at_a_time
 class Write(Input):
     """From now on, let the register hold this."""
 
     value: Value
 
 
+@one_at_a_time
 class Read(Input):
     """What does the register hold?"""
 
@@ -58,12 +61,14 @@ class Get(Read):
     key: Key
 
 
+@answers(Write, text="written")
 class Written(Decision):
     """The write is done."""
 
     value: Value
 
 
+@answers(Read, text="returned {value}")
 class Returned(Decision):
     """What was read; None if nothing has been written yet."""
 

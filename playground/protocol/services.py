@@ -30,12 +30,14 @@ from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, outputs, trace
 from playground.protocol.pictures import Timeline, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
+from playground.protocol.replies import answers, one_at_a_time
 from playground.protocol.roles import Role
 from playground.values import Map
 
 Value = Any
 
 
+@one_at_a_time
 class Call(Input):
     """Do this with the object: `Call("add", 1)`, `Call("read", None)`."""
 
@@ -43,6 +45,7 @@ class Call(Input):
     value: Value = None
 
 
+@answers(Call, text="answered {result}")
 class Returned(Decision):
     """It is done; None if there is nothing else to say."""
 

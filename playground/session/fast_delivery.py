@@ -25,6 +25,7 @@ from playground.protocol.events import Effect, Emit, Send, Write
 from playground.protocol.observations import NodeStep
 from playground.protocol.roles import acted
 from playground.session.checkpoint import Checkpoint, pack
+from playground.session.requests import after_output
 from playground.session.state import Depth, InFlightMessage, OutputRecord, State, is_decision
 from playground.session.transitions import NOWHERE, judge
 from playground.values import Map, replace
@@ -80,6 +81,7 @@ class Stretch:
         self._depths, self._sent = dict(state.depths), dict(state.sent)
         self._writes, self._told = dict(state.writes), dict(state.told)
         self._decisions, self._latest = dict(state.decisions), dict(state.latest)
+        self._requests = state.requests
 
     @property
     def fired(self) -> Mapping[tuple[Pid, Timer], int]:
@@ -123,6 +125,7 @@ class Stretch:
             told=PersistentMap(self._told),
             decisions=PersistentMap(self._decisions),
             latest=PersistentMap(self._latest),
+            requests=self._requests,
         )
 
     def deliver(self, key: int) -> bool:
@@ -186,6 +189,7 @@ class Stretch:
             elif isinstance(effect, Emit):
                 told = OutputRecord(effect.output, self.step, delays, written)
                 self._told[pid] = told
+                self._requests = after_output(self._requests, pid, effect.output)
                 if is_decision(told.output):
                     self._decisions.setdefault(pid, told)
                     self._latest[pid] = told

@@ -14,6 +14,7 @@ from playground.core import Envelope, World
 from playground.core.assumptions import Breach
 from playground.persistent import PersistentMap
 from playground.protocol import Decision, Output, Pid, Timer
+from playground.session.requests import Requests
 from playground.values import Record
 
 
@@ -94,6 +95,7 @@ class State(Record):
     broken: tuple[BrokenProperty, ...] = ()
     goals: PersistentMap[str, int] = PersistentMap()  # held since this step
     fired: PersistentMap[tuple[Pid, Timer], int] = PersistentMap()  # last at this step
+    requests: Requests = ()
 
     def in_flight(self) -> list[InFlightMessage]:
         """Oldest first."""

@@ -33,6 +33,7 @@ from playground.core.world import World
 from playground.protocol import Choice, Message, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
+from playground.session.requests import after_crash, after_input, after_output
 from playground.session.state import (
     BrokenProperty,
     Depth,
@@ -186,8 +187,10 @@ def _follow(
             after = _launch(after, step.sent[0], Depth(1, 0), f"replay of m{deed.number}")
         case Forge():
             after = _launch(after, step.sent[0], Depth(1, 0), "forged")
-        case Ask(_, asked) if not isinstance(asked, Oracle):  # a belief is no demand
-            after = replace(after, asks=after.asks + 1)
+        case Ask(pid, asked) if not isinstance(asked, Oracle):  # a belief is no demand
+            decided = ((node, first.output) for node, first in sorted(state.decisions.items()))
+            requests = after_input(state.requests, pid, asked, decided)
+            after = replace(after, asks=after.asks + 1, requests=requests)
         case Tick():  # in rounds a delay is a round, also for who hears nothing in it
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)
             base = Depth(state.ticks, 0)
@@ -200,6 +203,8 @@ def _follow(
         after, swallowed = _forget_lost(after, step.lost)
     if step.node_steps:
         after = _react(after, base, step, swallowed)
+    if step.world.down and (crashed := step.world.down - state.world.down):
+        after = replace(after, requests=after_crash(after.requests, crashed))
     return after
 
 
@@ -208,7 +213,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
     it was sent."""
     envelopes = iter(step.sent)
     flights, keys, numbers, depths = state.flights, state.keys, state.numbers, state.depths
-    sent, writes, told = state.sent, state.writes, state.told
+    sent, writes, told, requests = state.sent, state.writes, state.told, state.requests
     decisions, latest, rules = state.decisions, state.latest, state.world.rules
     for node_step in step.node_steps:
         pid = node_step.pid
@@ -240,6 +245,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
             elif isinstance(effect, Emit):
                 news = OutputRecord(effect.output, state.step, delays, written)
                 told = told.set(pid, news)
+                requests = after_output(requests, pid, effect.output)
                 if is_decision(news.output):
                     latest = latest.set(pid, news)
                     decisions = decisions if pid in decisions else decisions.set(pid, news)
@@ -256,6 +262,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
         decisions=decisions,
         latest=latest,
         told=told,
+        requests=requests,
     )
 
 

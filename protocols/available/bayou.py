@@ -26,6 +26,7 @@ Source   Terry et al., "Managing update conflicts in Bayou" (1995), whose exampl
 
 from collections.abc import Iterable
 
+from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, pids, showpiece, stable, upon
@@ -50,9 +51,12 @@ Calendar = Map[Hour, str]
 
 # fmt: off
 class Book(Input):                 who: str; hours: tuple[Hour, ...]
+@answers(Book, text="booked for hour {hour}")
 class Booked(Decision):            who: str; hour: Hour | None; final: bool
 class Look(Input):                 pass
+@no_reply
 class Move(Input):                 to: Pid
+@answers(Look)
 class Shown(Decision):             calendar: Calendar
 class Request(Message):            number: int; who: str; hours: tuple[Hour, ...]; seen: Known
 class Reply(Message):              number: int; calendar: Calendar; known: Known

@@ -27,6 +27,7 @@ Source   Ahamad et al., "Causal memory" (1995), for the strict sense; Bouajjani 
          clocks" (1978); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, monotone, pids
 from playground.protocol import registers, showpiece, stable, upon
@@ -45,6 +46,7 @@ class Reply(Message):   number: int; value: Value | None; seen: VectorTime
 # fmt: on
 
 
+@no_reply
 class Move(Input):
     """Go on at this replica."""
 

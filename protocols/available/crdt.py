@@ -21,6 +21,7 @@ Source   Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Con
 from collections.abc import Iterable
 from typing import Any, Literal
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
@@ -41,6 +42,7 @@ class Done(Record):
 
 
 # fmt: off
+@no_reply
 class Update(Input):                  verb: Verb; value: str
 class Read(Input):                    pass
 class Answer(Decision):               value: Any

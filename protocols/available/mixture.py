@@ -20,6 +20,7 @@ Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent 
 
 from collections import Counter
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Instant, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, eventually, layer, stable, trace, upon
@@ -36,9 +37,13 @@ Deposits = Map[Pid, int]  # how much was ever paid in at each server
 class PayIn(Input):                    amount: int
 class PayOut(Input):                   amount: int
 class Look(Input):                     pass
+@answers(PayIn, same="amount")
 class PaidIn(Decision):                amount: int
+@answers(PayOut, same="amount")
 class PaidOut(Decision):               amount: int
+@answers(PayOut, same="amount", refusal=True)
 class Refused(Decision):               amount: int
+@answers(Look)
 class Balance(Decision):               amount: int
 class News(Message, label="DEPOSITS"): deposits: Deposits
 class Seen(Message, label="SEEN"):     deposits: Deposits

@@ -23,6 +23,7 @@ Source   Bracha, "Asynchronous Byzantine agreement protocols" (1987).
 from collections.abc import Iterable
 from typing import Literal, get_args
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, at_most_one, eventually, inputs, outputs
 from playground.protocol import pids, showpiece, upon
@@ -36,6 +37,7 @@ class Broadcast(Input):              value: Value
 class Send(Message, label="SEND"):   value: Value
 class Echo(Message, label="ECHO"):   value: Value
 class Ready(Message, label="READY"): value: Value
+@answers(Broadcast, anywhere=True, final=True)
 class Delivered(Decision):           value: Value
 # fmt: on
 

@@ -22,6 +22,7 @@ Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alph
 
 from typing import Annotated, Literal
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Output, Pid, Record, Role
 from playground.protocol import System, Verdict, consensus, eventually, layers, outputs
 from playground.protocol import pids, ranked, showpiece, upon
@@ -41,6 +42,7 @@ LINKS: tuple[Link, ...] = ("lossy", "duplicating", "reordering")  # if there are
 
 # fmt: off
 class Entry(Record):    entered: Ballot; imposed: Ballot; value: Value | None  # a register
+@answers(Propose, text="aborted", refusal=True)
 class Aborted(Output):  ballot: Ballot
 # fmt: on
 

@@ -25,6 +25,7 @@ Source   The pseudo-code in "Fault-Tolerant Distributed Services and Paxos" (lec
 from collections import Counter
 from typing import Annotated, Literal as OneOf
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import System, Verdict, always, between, breaks, eventually, ever
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
@@ -43,6 +44,7 @@ class Impose(Message, label="IMPOSE"): ballot: Ballot; value: Value
 class Ack(Message, label="ACK"):       ballot: Ballot
 class Abort(Message, label="ABORT"):   ballot: Ballot; seen: Ballot | None
 class Decide(Message, label="DECIDE"): value: Value
+@answers(Propose, text="aborted", refusal=True)
 class Aborted(Output):                 ballot: Ballot
 # fmt: on
 

@@ -27,6 +27,7 @@ from collections.abc import Iterator
 from itertools import pairwise, permutations
 from math import inf
 
+from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
 from playground.protocol import from_setup, inputs, layer, outputs, pids, upon
@@ -48,10 +49,12 @@ class Recording(Record):
 
 
 # fmt: off
+@no_reply
 class Pay(Input):                        to: Pid; amount: int
 class Snapshot(Input):                   pass
 class Transfer(Message):                 amount: int
 class Marker(Message, label="MARKER"):   snapshot: Pid  # who has begun it
+@answers(Snapshot, text="recorded")
 class Recorded(Decision):                snapshot: Pid; state: Recording
 # fmt: on
 

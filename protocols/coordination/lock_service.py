@@ -26,6 +26,7 @@ Source   Burrows, "The Chubby Lock Service for Loosely-Coupled Distributed Syste
 from fractions import Fraction
 from typing import Annotated
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Deadline, Decision, Input, Instant, Layers, Map, Message
 from playground.protocol import Model, Moment, Nodes, Output, Pid, Record, Role, System, Timer
 from playground.protocol import Verdict, always, eventually, layer, outputs, pids, ranked, stable
@@ -50,6 +51,7 @@ class Silent(Timer):                         session: Session
 class Again(Timer):                          pass
 class Over(Timer):                           pass
 class Lock(Input):                           pass
+@no_reply
 class Unlock(Input):                         pass
 class Locked(Decision):                      token: Token
 class Lost(Output):                          token: Token

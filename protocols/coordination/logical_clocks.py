@@ -18,6 +18,7 @@ Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed Sys
 from collections.abc import Iterator
 from typing import Annotated
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
@@ -40,7 +41,9 @@ class Event(Record):
 
 
 # fmt: off
+@no_reply
 class Act(Input):                     pass
+@no_reply
 class Tell(Input):                    to: Pid
 class News(Message, label="NEWS"):    event: Event
 class Happened(Output):               event: Event

@@ -20,6 +20,7 @@ Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; 
 from collections import Counter
 from typing import Literal
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import outputs, showpiece, stable, trace, upon
@@ -35,6 +36,7 @@ class Ok(Message,    label="OK"):    tx: Number
 class No(Message,    label="NO"):    tx: Number
 class Done(Message,  label="DONE"):  tx: Number
 class Cash(Decision):                tx: Number; amount: int
+@answers(Withdraw, text="declined", refusal=True)
 class Declined(Output):              tx: Number
 class Retry(Timer):                  pass
 # fmt: on

@@ -35,6 +35,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 
 from typing import Literal
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import Signed, System, Tick, Verdict, always, eventually, from_setup
 from playground.protocol import measure, outputs, pids, sent, upon
@@ -45,6 +46,7 @@ Rules = Literal["none", "balanced", "audit"]
 
 
 # fmt: off
+@no_reply
 class Deviate(Input):                                    plan: Plan
 class Update(Message,    label="UPDATE",   signed=True): r: int; empty: bool
 class Complaint(Message, label="COMPLAINT"):             proof: Signed[Update]

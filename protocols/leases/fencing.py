@@ -30,6 +30,7 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import Annotated, Literal
 
+from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Crashed, Deadline, Event, Instant, Map, Message, Model
 from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer, Verdict, always
 from playground.protocol import between, eventually, outputs, pids, ranked, registers, sent
@@ -82,6 +83,7 @@ class Loaded(Returned):
     epoch: Epoch
 
 
+@answers(Store, registers.Read, refusal=True)
 class Fenced(Output):
     """It no longer owns the lease, and finds out only now."""
 

@@ -23,6 +23,7 @@ Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failur
 from fractions import Fraction
 from typing import Annotated
 
+from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Crashed, Deadline, Decision, Event, Input, Instant
 from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, between, eventually, outputs, pids, ranked
@@ -51,10 +52,12 @@ class Acquire(Input):
     """Get the lease, or more time."""
 
 
+@no_reply
 class GiveUp(Input):
     """The lease is no longer needed."""
 
 
+@answers(Acquire, text="acquired in epoch {epoch}")
 class Acquired(Decision):
     epoch: Epoch
 

@@ -34,6 +34,7 @@ from collections.abc import Iterable
 from itertools import combinations, product
 from typing import Annotated, Literal
 
+from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, ever, logs
 from playground.protocol import majority, pids, ranked, showpiece, stable, upon
@@ -51,18 +52,21 @@ class Members(Record):
     servers: frozenset[Pid]
 
 
+@no_reply
 class AddServer(Input):
     """Take this server into the group."""
 
     server: Pid
 
 
+@no_reply
 class Transfer(Input):
     """Let this server lead."""
 
     to: Pid
 
 
+@no_reply
 class RemoveServer(Input):
     """Go on without this server."""
 

@@ -26,6 +26,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal
 
+from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, Role, System
 from playground.protocol import Verdict, always, in_flight, measure, pids, transports, upon
 from playground.protocol.graphs import Edge, Graph, complete, hypercube, line, mesh, ring, star
@@ -54,10 +55,12 @@ FLITS = 8
 # fmt: off
 class Packet(Message):      sender: Pid; to: Pid; hops: int; body: Any
 class Broken(Message):      links: frozenset[Edge]
+@answers(Transmit, text="unreachable", same="body", anywhere=True, refusal=True)
 class Unreachable(Output):  to: Pid; body: Any
 # fmt: on
 
 
+@no_reply
 class Unplug(Input, leaves="reliable links"):
     """The link to this neighbour is broken."""
 

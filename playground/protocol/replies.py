@@ -1,0 +1,88 @@
+"""Declarations that pair outputs with the inputs they answer, for the list of client requests.
+
+Without a declaration, a Decision answers the oldest pending request at its node.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from playground.protocol.events import Input, Output
+from playground.values import Record
+
+In = TypeVar("In", bound=type[Input])
+Out = TypeVar("Out", bound=type[Output])
+
+
+class ReplyRule(Record):
+    """The arguments of `answers`."""
+
+    requests: tuple[type[Input], ...]
+    text: str = ""
+    same: str = ""
+    anywhere: bool = False
+    final: bool = False
+    refusal: bool = False
+
+
+def answers(
+    *requests: type[Input],
+    text: str = "",
+    same: str = "",
+    anywhere: bool = False,
+    final: bool = False,
+    refusal: bool = False,
+) -> Callable[[Out], Out]:
+    """Declare that an output answers these kinds of request.
+
+    text      how to show it, with its fields in braces: "committed in slot {slot}"
+    same      a field that must be equal in the request and the output
+    anywhere  any node may output it, not only the one that received the request
+    final     it also answers later requests, as the decision of consensus does
+    refusal   the request has failed
+    """
+    if not requests or not all(isinstance(r, type) and issubclass(r, Input) for r in requests):
+        raise TypeError("@answers takes Input classes, as in @answers(Read)")
+
+    def declare(output: Out) -> Out:
+        for kind in (output, *requests):
+            if same and same not in kind.names():
+                raise TypeError(f"@answers: {kind.__name__} has no field {same!r}")
+        try:
+            text.format_map(dict.fromkeys(output.names(), ""))
+        except (LookupError, ValueError, AttributeError) as error:
+            raise TypeError(f"@answers: {text!r} must name fields of {output.__name__}") from error
+        _mark(output, "__reply_rule__", ReplyRule(requests, text, same, anywhere, final, refusal))
+        return output
+
+    return declare
+
+
+def no_reply(request: In) -> In:
+    """Declare that an input gets no answer, so it is never shown as pending."""
+    _mark(request, "__no_reply__", True)
+    return request
+
+
+def one_at_a_time(request: In) -> In:
+    """Declare that a client abandons this request when it crashes or starts another one."""
+    _mark(request, "__one_at_a_time__", True)
+    return request
+
+
+def _mark(kind: type, name: str, value: Any) -> None:
+    """Dunder names cannot collide with the fields of an event."""
+    setattr(kind, name, value)
+
+
+def reply_rule(output: Output) -> ReplyRule | None:
+    return getattr(output, "__reply_rule__", None)
+
+
+def expects_reply(request: Input) -> bool:
+    return not hasattr(request, "__no_reply__")
+
+
+def is_one_at_a_time(request: Input) -> bool:
+    return hasattr(request, "__one_at_a_time__")
