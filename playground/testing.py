@@ -46,7 +46,7 @@ def simulate(
 
     setup      arguments of the protocol's setup(); `bug` chooses a known bug
     asks       inputs such as "p1 Propose value=A"; the protocol's workload if there are none
-    schedule   "fifo", "random" or "rounds"
+    schedule   "fifo", "live", "random" or "rounds"
     loss       probability that a message is lost; `duplicate` likewise
     crash      at most so many crashes in each run
     seed       of the first run; the next one has one more

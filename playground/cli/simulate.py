@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from playground.scripts.simulate import Outcome, Policy
 
-SCHEDULES: tuple[Policy, ...] = ("fifo", "random", "rounds")
+SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
 
 def schedules(incomplete: str) -> list[str]:
@@ -48,7 +48,7 @@ Schedule = Annotated[
     str,
     typer.Option(
         metavar="NAME",
-        help="What happens next: fifo (oldest first), random, or rounds.",
+        help="What happens next: fifo (oldest first), live (a real cluster), random, or rounds.",
         autocompletion=schedules,
     ),
 ]

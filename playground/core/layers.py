@@ -21,6 +21,7 @@ from playground.protocol.events import (
     Indicate,
     Path,
     Request,
+    RestartTimer,
     Send,
     SetTimer,
     Within,
@@ -206,6 +207,8 @@ def _lifted(node: Role, place: Path, effects: Iterable[Effect]) -> Iterator[Effe
                 yield SetTimer(Within(place, timer), after)
             case CancelTimer(timer):
                 yield CancelTimer(Within(place, timer))
+            case RestartTimer(timer):
+                yield RestartTimer(Within(place, timer))
             case Choose(options):
                 yield Choose(tuple(Within(place, option) for option in options))
             case Write(values, path):

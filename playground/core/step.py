@@ -64,6 +64,7 @@ from playground.protocol.events import (
     Crashed,
     Effect,
     Path,
+    RestartTimer,
     Send,
     SetTimer,
     Write,
@@ -95,6 +96,11 @@ def begin(
     observed: Iterable[Observation[Any]] = (),
 ) -> World:
     """The world in which every node has just started."""
+    return started(nodes, model, observed).world
+
+
+def started(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[Any]]) -> Step:
+    """Start every node, and return the world together with what the nodes did."""
     pids = tuple(node.pid for node in nodes)
     if twice := [pid for pid, count in Counter(pids).items() if count > 1]:
         raise NotEnabled(f"two nodes are called {min(twice)}")
@@ -107,9 +113,12 @@ def begin(
         ghosts=tuple(o.none for o in rules.observed),
         time=Time(Map((pid, TRUE) for pid in pids)) if model.timing == "timed" else None,
     )
+    node_steps: list[NodeStep] = []
     for node in nodes:
-        world = _run(world, node.pid, None, START).world
-    return world
+        done = _run(world, node.pid, None, START)
+        world = done.world
+        node_steps += done.node_steps
+    return Step(world, tuple(node_steps))
 
 
 def step(world: World, action: Action) -> World:
@@ -218,10 +227,10 @@ def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]
     if call is None:
         return True
     try:
-        after, effects = _called(node, message, call, None)
+        done = _called(node, message, call, None)
     except HandlerFailed:
         return False
-    if effects or vars(after) != vars(node):
+    if done.effects or vars(done.after) != vars(node):
         return False
     nothing = NodeStep(node.pid, message, node, node, ())
     return not any(o.grow(o.none, nothing) for o in observed)
@@ -240,32 +249,33 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     if pid in world.fuses:
         return _burn(world, pid, event, call)
     clock = world.time.local(pid) if world.time else None
-    after, effects = _called(before, event, call, clock)
-    node_steps = [NodeStep(pid, event, before, after, effects)]
-    local = _local(pid, effects)
+    last = _called(before, event, call, clock)
+    node_steps = [last]
+    local = _local(pid, last.effects)
     for path, message in local:  # it grows as they are handled
         if len(node_steps) > ENDLESS:
             raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
-        own = call_for(after, message, pid, path=path)
+        own = call_for(last.after, message, pid, path=path)
         if own is None:
             continue
-        last = after
-        after, effects = _called(last, message, own, clock)
-        node_steps.append(NodeStep(pid, message, last, after, effects))
-        local += _local(pid, effects)
-    return _apply(world, pid, after, node_steps)
+        last = _called(last.after, message, own, clock)
+        node_steps.append(last)
+        local += _local(pid, last.effects)
+    return _apply(world, pid, last.after, node_steps)
 
 
-def _called(
-    before: Role, event: Event | None, call: LayerCall, clock: Instant | None
-) -> tuple[Role, list[Effect]]:
+def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:
     try:
         after, effects = reaction(before, call, clock)
     except (Exception, SystemExit) as error:
         raise HandlerFailed(before.pid, event, error) from error
     if silent_to := before._ignores:
         effects = [e for e in effects if not (type(e) is Send and e.to in silent_to)]
-    return after, effects
+    if RestartTimer not in map(type, effects):
+        return NodeStep(before.pid, event, before, after, effects)
+    restarted = tuple(e.timer for e in effects if type(e) is RestartTimer)
+    effects = [e for e in effects if type(e) is not RestartTimer]
+    return NodeStep(before.pid, event, before, after, effects, restarted)
 
 
 def _local(pid: Pid, effects: Iterable[Effect]) -> list[tuple[Path, Message]]:

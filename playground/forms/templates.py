@@ -150,7 +150,7 @@ TEMPLATES: dict[str, Callable[[Session, str], Iterator[str]]] = {
     "suspect": _believe,
     "trust": _believe,
     "leader": _believe,
-    "run": lambda *_: iter(["run fifo 20"]),
+    "run": lambda *_: iter(["run fifo 20", "run live 100"]),
     "seed": lambda session, _: iter([_spelled(faults.random(session, {}))]),
     "until": _until,
 }

@@ -51,12 +51,17 @@ class _Kind(StructMeta):
         label: str = "",
         leaves: Assumption | None = None,
         signed: bool = False,
+        duration: int | None = None,
         **options: Any,
     ) -> Any:
         kind: Any = super().__new__(mcs, name, bases, namespace, **options)
         kind.label = label or name
         kind.leaves = leaves
         kind.signed = signed
+        if duration is not None:
+            if not (issubclass(kind, Timer) and type(duration) is int and duration > 0):
+                raise TypeError(f"{name}: duration is for timers, and is a positive whole number")
+            kind.__duration__ = duration
         return kind
 
 
@@ -80,7 +85,13 @@ class Message(Event):
 
 
 class Timer(Event):
-    """What a node sets for itself, and may later be woken by."""
+    """What a node sets for itself, and may later be woken by.
+
+    `class Election(Timer, duration=30)` tells the live schedule how long it runs in a model without
+    clocks, unless `set_timer` gives `after`.  It may still fire at any time in other schedules.
+    """
+
+    __duration__: ClassVar[int] = 10
 
     @property
     def bare(self) -> Timer:
@@ -171,6 +182,13 @@ class CancelTimer(values.Record):
     timer: Timer
 
 
+class RestartTimer(values.Record):
+    """A hint for the live schedule.  It changes no world, so the core removes it from the effects
+    of a step, and it is no crash point."""
+
+    timer: Timer
+
+
 class Choose(values.Record):
     """One of these happens next."""
 
@@ -198,4 +216,4 @@ class Indicate(values.Record):
     key: Path = ()
 
 
-Effect = Write | Send | SetTimer | CancelTimer | Choose | Emit | Request | Indicate
+Effect = Write | Send | SetTimer | CancelTimer | RestartTimer | Choose | Emit | Request | Indicate

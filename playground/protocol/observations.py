@@ -25,6 +25,7 @@ from playground.protocol.events import (
     Path,
     Pid,
     Request,
+    Timer,
 )
 from playground.protocol.roles import Role, compared, taker
 from playground.values import Record
@@ -44,6 +45,7 @@ class NodeStep(Record):
     before: Role
     after: Role
     effects: Iterable[Effect]
+    restarted: tuple[Timer, ...] = ()  # by `restart_timer`
 
 
 Happening = NodeStep

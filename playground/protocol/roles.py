@@ -22,6 +22,7 @@ from playground.protocol.events import (
     Path,
     Pid,
     Request,
+    RestartTimer,
     Send,
     SetTimer,
     Tick,
@@ -64,7 +65,7 @@ _MUTABLE: dict[type[Any], str] = {
 }
 
 
-_YIELDING = frozenset({"blank", "choose", "original", "volatile_fields"})
+_YIELDING = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
 """Attributes of Role that some versions lacked, so a role may use these names itself."""
 
 
@@ -196,6 +197,11 @@ class Role(_Record):
         it may go off any time."""
         effects = self._running(Timer, timer)
         effects.append(SetTimer(timer, Instant(after)) if after else SetTimer(timer))
+
+    def restart_timer(self, timer: Timer) -> None:
+        """Let the live schedule count a running timer down anew, without adding a crash point.
+        This never moves a deadline on the node's own clock: for that, call `set_timer` again."""
+        self._running(Timer, timer).append(RestartTimer(timer))
 
     def choose(self, *options: Choice) -> None:
         """One of these happens to the node next, before anything else does: a face of a coin, a

@@ -217,7 +217,7 @@ def _weight(line: str) -> int:
     """About how many steps it takes, told without reading it as a command."""
     if line.startswith((SCRIPT, JOIN)):
         return 0
-    run = re.search(r"(?:fifo|random|bivalent) (\d{1,18})$", line)
+    run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)
     return int(run.group(1)) if run else 1
 
 

@@ -16,10 +16,9 @@ from typing import Any
 from playground.core import Deliver, Drop, Fire, World, enabled, step
 from playground.protocol import Pid
 from playground.protocol.observations import decisions
-from playground.session.schedule import FairSchedule, RandomSchedule, Schedule, drawn, ripe, why_not
+from playground.session.schedule import FairSchedule, drawn, ripe, why_not
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
-from playground.text.commands import RunCommand
 
 Move = Deliver | Fire
 
@@ -138,13 +137,3 @@ def _of_session(state: State, deliver: Deliver) -> MessageAction:
     """The oldest copy of that message."""
     flights = (f for f in state.in_flight() if f.envelope == deliver.envelope and not f.held)
     return MessageAction("deliver", next(flights).key)
-
-
-def scheduled(run: RunCommand) -> Schedule:
-    """The schedule that a command means."""
-    match run.policy:
-        case "random":
-            return RandomSchedule(run.seed or 0)
-        case "bivalent":
-            return BivalentSchedule()
-    return FairSchedule()

@@ -8,7 +8,6 @@ from time import perf_counter
 from typing import Generic, TypeVar
 
 from playground.core import CannotStep
-from playground.session.bivalence import scheduled
 from playground.session.history import LAST, uninterrupted
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule
 from playground.session.session import Session
@@ -107,7 +106,7 @@ def run_in_parts(
     pace    if somebody else adapts it
     """
     own = Pace()
-    mark, schedule, done = session.history.mark(), scheduled(command), 0
+    mark, schedule, done = session.history.mark(), session.schedule(command), 0
     try:
         while done < command.steps:
             begun, steps = perf_counter(), min((pace or own).steps, command.steps - done)

@@ -79,14 +79,19 @@ class FairSchedule:
     and the number of the step decide it."""
 
     def __init__(self, seed: int = 0) -> None:
-        self._seed = seed
+        self.seed = seed
         self._stuck: list[int] = []  # keys of older messages that could not be delivered
         self._next: int | None = None  # no message in flight has a key between those and this one
         self._bars: object = None  # who was down and what was cut when those were looked at last
 
     def next(self, state: Present) -> SessionAction | None:
+        action = self.pending(state)
+        return when_idle(state) if action is None else action
+
+    def pending(self, state: Present) -> SessionAction | None:
+        """Return what happens without time passing: a choice, a client's input, or a delivery."""
         if state.world.choosing:
-            return drawn(state.world, Random(f"{self._seed} {state.step}").random())
+            return drawn(state.world, Random(f"{self.seed} {state.step}").random())
         if state.world.programs and (asks := next_inputs(state.world)):
             return asks[0]
         flights = state.flights
@@ -109,7 +114,7 @@ class FairSchedule:
                     return MessageAction("deliver", self._next)
                 self._stuck.append(self._next)
             self._next += 1
-        return when_idle(state)
+        return None
 
 
 def drawn(world: WorldView, lot: float) -> Fire:

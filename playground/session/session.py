@@ -17,15 +17,16 @@ from playground.core import (
     Recover,
     Tick,
     World,
-    begin,
 )
 from playground.core.monitor import Monitor
+from playground.core.step import started
 from playground.protocol import Map, Model, Property
 from playground.search.truth import truth
-from playground.session.bivalence import scheduled
+from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, tell
 from playground.session.history import LAST, History, uninterrupted
+from playground.session.live import LiveSchedule
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
     OUT_OF_ORDER,
@@ -70,18 +71,16 @@ class Session:
         sees += [p.sees for p in self.protocol.pictures]
         observed = dict.fromkeys(o for each in sees for o in each)
         try:
-            world = begin(self.nodes, model or protocol.model(self.nodes), observed)
+            first = started(self.nodes, model or protocol.model(self.nodes), observed)
+            world = first.world
             self.monitor = Monitor(self.properties, world.rules.observed)
-            self.history = History(start(world, self.monitor), self.monitor)
+            self.history = History(start(world, self.monitor, first.node_steps), self.monitor)
         except CannotStep as error:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         self.resolver = Resolver(self.protocol, world)
         self.seed = 0  # of what the fair schedule chooses for nodes
         self._judged: tuple[State, dict[str, Word]] | None = None
-        self._fair: tuple[State | None, FairSchedule] = (
-            None,
-            FairSchedule(self.seed),
-        )  # it has led to this state
+        self._led: tuple[Schedule, State] | None = None  # the last schedule, and where it stopped
         self.listeners: list[Callable[[str], None]] = []  # hear each command that was carried out
 
     @property
@@ -195,10 +194,10 @@ class Session:
             case c.MessageCommand(verb, which):
                 self._on_messages(verb, which)
             case c.StepCommand():
-                if not self._step():
+                if not self.run(self._resumed(FairSchedule(self.seed)), 1):
                     raise BadInput("nothing can happen now; ask, recover or heal something")
             case c.RunCommand(_, steps):
-                self.run(scheduled(command), steps)
+                self.run(self.schedule(command), steps)
             case c.FinishCommand():
                 self._finish()
             case c.UndoCommand(steps):
@@ -333,6 +332,7 @@ class Session:
 
     def run(self, schedule: Schedule, steps: int) -> int:
         """Up to so many steps of a schedule, fewer if nothing more can happen; says how many."""
+        self._led = None
         with uninterrupted():
             done = 0
             if isinstance(schedule, FairSchedule | RandomSchedule) and steps > LAST:
@@ -340,17 +340,25 @@ class Session:
             while done < steps and (deed := schedule.next(self.state)) is not None:
                 self.history.do(deed)
                 done += 1
+        self._led = schedule, self.state
         return done
 
-    def _step(self) -> int:
-        """One step of the schedule that led here, if one did: a new one looks through all that is
-        in flight."""
-        left, fair = self._fair
-        if left is not self.state:
-            fair = FairSchedule(self.seed)
-        done = self.run(fair, 1)
-        self._fair = self.state, fair
-        return done
+    def schedule(self, run: c.RunCommand) -> Schedule:
+        """Return the schedule that a command names."""
+        match run.policy:
+            case "live":
+                return self._resumed(LiveSchedule(self.properties, self.seed))
+            case "random":
+                return RandomSchedule(run.seed or 0)
+            case "bivalent":
+                return BivalentSchedule()
+        return FairSchedule()
+
+    def _resumed(self, new: FairSchedule | LiveSchedule) -> Schedule:
+        """Prefer an equivalent schedule that led here: a new one scans all messages in flight."""
+        old, state = self._led or (new, None)
+        same = isinstance(old, type(new)) and old.seed == new.seed
+        return old if same and state is self.state else new
 
     def _finish(self) -> None:
         """Heal, release what is held, have the oracle tell the truth, and run fairly till every

@@ -14,6 +14,7 @@ from playground.core import Envelope, World
 from playground.core.assumptions import Breach
 from playground.persistent import PersistentMap
 from playground.protocol import Decision, Output, Pid, Timer
+from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import Requests
 from playground.values import Record
 
@@ -96,6 +97,8 @@ class State(Record):
     goals: PersistentMap[str, int] = PersistentMap()  # held since this step
     fired: PersistentMap[tuple[Pid, Timer], int] = PersistentMap()  # last at this step
     requests: Requests = ()
+    clock: NominalClock = NominalClock()
+    reports: Reports = PersistentMap()
 
     def in_flight(self) -> list[InFlightMessage]:
         """Oldest first."""

@@ -33,6 +33,8 @@ from playground.core.world import World
 from playground.protocol import Choice, Message, Pid, Property, Verdict
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
+from playground.protocol.observations import NodeStep
+from playground.session.nominal import NominalClock, reported
 from playground.session.requests import after_crash, after_input, after_output
 from playground.session.state import (
     BrokenProperty,
@@ -106,9 +108,9 @@ class Transition(Record):
     step: Step
 
 
-def start(world: World, monitor: Monitor) -> State:
+def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -> State:
     """The state in which nothing has been done.  What the nodes sent on starting is in flight."""
-    state = State(world)
+    state = State(world, clock=NominalClock().after(node_steps, ()))
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
         access = world.rules.accesses(envelope)
@@ -150,12 +152,26 @@ def advance(state: State, deed: Any, monitor: Monitor) -> Transition:
             action = deed
     step = perform(state.world, action)
     after = _follow(state, deed, action, flight, step)
+    after = _keep_time(state, action, step, after)
     after = judge(after, monitor.next(state.world, step))
     found = breaches(state.world, action, step)
     if found:
         news = tuple(Outside(after.step, breach) for breach in found)
         after = replace(after, outside=state.outside + news)
     return Transition(after, action, step)
+
+
+def _keep_time(before: State, action: Action, step: Step, after: State) -> State:
+    """Update what the live schedule goes by."""
+    clock = before.clock
+    if isinstance(action, Fire):
+        clock = clock.fired(action.pid, action.timer)
+    clock = clock.after(step.node_steps, (depth.delays for depth in after.depths.values()))
+    if after.world.down is not before.world.down:
+        clock = clock.without(after.world.down)
+    reports = reported(before.reports, action)
+    same = clock is before.clock and reports is before.reports
+    return after if same else replace(after, clock=clock, reports=reports)
 
 
 _ACTIONS: dict[str, Any] = {"deliver": Deliver, "drop": Drop, "duplicate": Duplicate}

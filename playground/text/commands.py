@@ -159,7 +159,7 @@ class StepCommand(Command):
         return "step"
 
 
-Policy = Literal["fifo", "random", "bivalent"]
+Policy = Literal["fifo", "live", "random", "bivalent"]
 
 
 class RunCommand(Command):

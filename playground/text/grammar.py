@@ -264,7 +264,7 @@ def _heal(rest: str) -> Command:
 
 
 def _run(rest: str) -> Command:
-    match = re.fullmatch(r"(fifo|random|bivalent)\s+(\d+)", rest)
+    match = re.fullmatch(r"(fifo|live|random|bivalent)\s+(\d+)", rest)
     if match is None:
         raise BadInput(
             "give a schedule and a number of steps, as in run fifo 20 or seed 7 random 100"

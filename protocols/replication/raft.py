@@ -85,8 +85,8 @@ class HeartbeatReply(Message): term: Term; read: int
 class PreVote(Message):        term: Term; last_term: Term; last_index: Slot
 class PreVoted(Message):       term: Term; granted: bool
 class TimeoutNow(Message):     term: Term
-class ElectionTimeout(Timer):  pass
 class Beat(Timer):             pass
+class ElectionTimeout(Timer, duration=30): pass
 # fmt: on
 
 
@@ -144,6 +144,8 @@ class Server(Role):
     def see(self, term: Term) -> None:
         """Whoever hears of a higher term enters it, as a follower."""
         if term > self.term:
+            if self.state == "leader":
+                self.restart_timer(ElectionTimeout())
             self.term, self.voted_for = term, None
             self.state, self.leader = "follower", None
 
@@ -175,6 +177,7 @@ class Server(Role):
         self.term, self.voted_for = self.term + 1, self.pid
         self.state, self.leader = "candidate", None
         self.votes = frozenset({self.pid})
+        self.restart_timer(ElectionTimeout())
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
@@ -184,6 +187,7 @@ class Server(Role):
         granted = term == self.term and self.voted_for in (None, src) and up_to_date
         if granted:
             self.voted_for = src
+            self.restart_timer(ElectionTimeout())
         self.send(Vote(self.term, granted), to=src)
 
     @upon(Vote)
@@ -273,7 +277,9 @@ class Server(Role):
         self.serve()
 
     def follow(self, leader: Pid) -> None:
+        """A message from the current leader resets the election timer (figure 2, followers)."""
         self.state, self.leader = "follower", leader
+        self.restart_timer(ElectionTimeout())
 
     def store(self, prev_index: Slot, entries: tuple[Entry, ...]) -> None:
         """Cut your log only where an entry differs: the message may be older than what follows."""

@@ -53,8 +53,8 @@ class Recovery(Message):         nonce: int; view: View
 class RecoveryResponse(Message): nonce: int; view: View; log: Log | None; commit: Slot
 class GetState(Message):         view: View
 class NewState(Message):         view: View; log: Log; commit: Slot
-class ViewTimeout(Timer):        pass
 class Repeat(Timer):             pass
+class ViewTimeout(Timer, duration=30): pass
 # fmt: on
 
 
@@ -76,6 +76,11 @@ class Replica(Role):
     def start(self) -> None:
         self.set_timer(ViewTimeout())
         self.set_timer(Repeat())
+
+    def restart_timers(self) -> None:
+        """Timeouts count from the primary's last message, or from the start of a view change."""
+        self.restart_timer(ViewTimeout())
+        self.restart_timer(Repeat())
 
     def f(self) -> int:
         """How many replicas may be down."""
@@ -134,6 +139,7 @@ class Replica(Role):
         return self.status != "recovering" and (view > self.view or changing)
 
     def keep_up(self, src: Pid, op: Slot, commit: Slot) -> None:
+        self.restart_timers()
         if op > len(self.log):
             self.send(GetState(self.view), to=src)
         else:
@@ -171,6 +177,7 @@ class Replica(Role):
         self.view, self.status = view, "view-change"
         self.votes, self.changes = frozenset(), Map()
         self.send(StartViewChange(view), to=self.others())
+        self.restart_timers()
 
     @upon(StartViewChange)
     def vote(self, src: Pid, view: View) -> None:
@@ -215,6 +222,7 @@ class Replica(Role):
     def enter(self, view: View, log: Log, commit: Slot) -> None:
         self.view, self.normal, self.status, self.log = view, view, "normal", log
         self.oks, self.votes, self.changes, self.responses = Map(), frozenset(), Map(), Map()
+        self.restart_timers()
         self.carry_out(commit)
 
     @upon(GetState)

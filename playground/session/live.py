@@ -1,0 +1,129 @@
+"""The live schedule: run a protocol the way a cluster on a fast network would.
+
+Messages arrive oldest first.  When none can, the oracles report what has changed, and then the
+timer with the earliest nominal deadline fires.  Models with rounds or clocks keep their own time.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+
+from playground.core import Ask, Fire, Tick, World, step
+from playground.protocol import Input, Pid, Property, Timer
+from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.membership import NewView
+from playground.protocol.roles import taker
+from playground.session.nominal import topic
+from playground.session.schedule import FairSchedule, ripe, when_idle
+from playground.session.state import State
+from playground.session.transitions import MessageAction, SessionAction
+
+BUSY = 16
+"""Message delays per node after which traffic that never ends stops postponing timers."""
+
+
+class LiveSchedule:
+    """Keeps healthy leaders, and replaces those that are missing, crashed or partitioned."""
+
+    def __init__(self, properties: Iterable[Property], seed: int = 0) -> None:
+        self.seed = seed
+        self._messages = FairSchedule(seed)
+        # Safety that rests on synchrony needs a perfect detector, which never suspects a node that
+        # is merely unreachable.
+        self._perfect = any(p.kind != "eventually" and "synchrony" in p.needs for p in properties)
+        self._settled: tuple[object, ...] = ()  # the oracles have nothing to add in this situation
+
+    def next(self, state: State) -> SessionAction | None:
+        action = self._messages.pending(state)
+        if action is None:
+            return self._report(state) or _when_quiet(state)
+        if isinstance(action, MessageAction):
+            depth, limit = state.flights[action.key].depth, BUSY * len(state.world.nodes)
+            if depth and depth % limit == 0:
+                return self._report(state) or _starved(state, depth - limit) or action
+        return action
+
+    def _report(self, state: State) -> Ask | None:
+        """Return the next oracle report that is news to its node."""
+        world = state.world
+        situation = world.down, world.cuts, state.reports
+        if situation == self._settled:
+            return None
+        perfect = self._perfect or "synchrony" in world.rules.model.provides
+        # The leader comes first: a node may react to a suspicion by writing to its leader.
+        for ask in (*_leaders(state), *_suspicions(state, perfect), *_membership(state)):
+            about = topic(ask)
+            if about and state.reports.get(about) != ask.input:
+                return ask
+        self._settled = situation
+        return None
+
+
+def _when_quiet(state: State) -> SessionAction | None:
+    """Let time pass until something happens."""
+    if state.world.rules.model.timing == "async":
+        return _earliest(state, ripe(state))
+    action = when_idle(state)
+    over = isinstance(action, Tick) and not state.world.timers
+    return None if over and step(state.world, Tick()) == state.world else action
+
+
+def _starved(state: State, depth: int) -> Fire | None:
+    """Return a timer that has been running since the run had this causal depth."""
+    running = state.clock.running
+    return _earliest(state, [t for t in ripe(state) if t in running and running[t].depth <= depth])
+
+
+def _earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:
+    """Of equal deadlines the older timer fires first, so a heartbeat beats the timeout that it
+    restarts even if neither declares a duration."""
+    running = state.clock.running
+    first = min(timers, key=lambda t: (running[t].due, running[t].order), default=None)
+    return None if first is None else Fire(*first)
+
+
+def _takers(world: World, kind: type[Input]) -> list[Pid]:
+    """Return the running nodes that accept this input."""
+    up = (pid for pid in world.rules.pids if pid not in world.down)
+    return [pid for pid in up if taker(world.nodes[pid], kind) is not None]
+
+
+def _connected(world: World, one: Pid, other: Pid) -> bool:
+    return (one, other) not in world.cuts and (other, one) not in world.cuts
+
+
+def _leaders(state: State) -> Iterator[Ask]:
+    """Omega: each node follows the best connected node that it can reach.  Of equals it takes the
+    one with most followers, so a node that returns does not depose its successor."""
+    world = state.world
+    nodes = _takers(world, Appoint)
+    peers = {pid: [other for other in nodes if _connected(world, pid, other)] for pid in nodes}
+    followers = Counter(state.reports.get((pid, Appoint)) for pid in nodes)
+    rank = {pid: (len(peers[pid]), followers[Appoint(pid)]) for pid in nodes}
+    for pid in nodes:
+        yield Ask(pid, Appoint(max(peers[pid], key=rank.__getitem__, default=pid)))
+
+
+def _suspicions(state: State, perfect: bool) -> Iterator[Ask]:
+    """A failure detector: perfect, or eventually perfect at nodes that can take a suspicion
+    back."""
+    world = state.world
+    forgiving = set(_takers(world, Clear))
+    for pid in _takers(world, Accuse):
+        fallible = pid in forgiving and not perfect
+        for who in world.rules.pids:
+            if who in world.down or (fallible and not _connected(world, pid, who)):
+                yield Ask(pid, Accuse(who))
+            elif pid in forgiving and (pid, who) in state.reports:
+                yield Ask(pid, Clear(who))
+
+
+def _membership(state: State) -> Iterator[Ask]:
+    """A membership service, which only ever excludes crashed nodes."""
+    world = state.world
+    members = _takers(world, NewView)
+    view = NewView(tuple(members))
+    complete = len(members) + len(world.down) == len(world.nodes)
+    if world.down and members and complete and view not in state.reports.values():
+        yield Ask(members[0], view)

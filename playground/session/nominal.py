@@ -1,0 +1,100 @@
+"""What the live schedule remembers of a run: nominal timer deadlines, and what oracles reported.
+
+It is part of the session's state and not of the world, so searches never see it.  Every action
+updates it, whoever chose the action.  The live schedule is therefore a function of the state: it
+continues the same way after an undo, a replay, or a run taken one step at a time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.core import Action, Ask, Recover
+from playground.persistent import PersistentMap
+from playground.protocol import Input, Instant, Pid, Timer
+from playground.protocol.detector import Appoint, Oracle
+from playground.protocol.events import CancelTimer, SetTimer
+from playground.protocol.membership import NewView
+from playground.protocol.observations import NodeStep
+from playground.values import Record, replace
+
+
+class Countdown(Record):
+    """A running timer.
+
+    due       the nominal time at which it expires
+    duration  how long it runs, also after a restart
+    order     counts the timers started before it, and breaks ties between equal deadlines
+    depth     message delays on the longest causal chain of the run when it started
+    """
+
+    due: Instant | int
+    duration: Instant | int
+    order: int
+    depth: int
+
+
+class NominalClock(Record):
+    """A clock for worlds without one.  It advances only when a timer fires, so messages are faster
+    than any timeout and only the ratios of durations matter."""
+
+    now: Instant | int = 0
+    started: int = 0
+    running: PersistentMap[tuple[Pid, Timer], Countdown] = PersistentMap()
+
+    def fired(self, pid: Pid, timer: Timer) -> NominalClock:
+        """Remove a timer that fired.  Time only advances to the earliest deadline, so firing one
+        timer early does not make the others overdue."""
+        if (pid, timer) not in self.running:
+            return self
+        now = min(countdown.due for countdown in self.running.values())
+        return NominalClock(now, self.started, self.running.delete((pid, timer)))
+
+    def after(self, node_steps: Iterable[NodeStep], depths: Iterable[int]) -> NominalClock:
+        """Start, restart and cancel timers as these handlers did."""
+        running, started, depth = self.running, self.started, None
+        for node_step in node_steps:
+            pid = node_step.pid
+            starting = {
+                t: running[pid, t].duration for t in node_step.restarted if (pid, t) in running
+            }
+            for effect in node_step.effects:
+                if type(effect) is SetTimer:
+                    starting[effect.timer] = effect.after or effect.timer.bare.__duration__
+                elif type(effect) is CancelTimer:
+                    starting.pop(effect.timer, None)
+                    if (pid, effect.timer) in running:
+                        running = running.delete((pid, effect.timer))
+            for timer, duration in starting.items():
+                depth = max(depths, default=0) if depth is None else depth
+                countdown = Countdown(self.now + duration, duration, started, depth)
+                running, started = running.set((pid, timer), countdown), started + 1
+        return self if running is self.running else NominalClock(self.now, started, running)
+
+    def without(self, down: frozenset[Pid]) -> NominalClock:
+        """Drop the timers of crashed nodes."""
+        running = {key: each for key, each in self.running.items() if key[0] not in down}
+        return replace(self, running=PersistentMap(running))
+
+
+Topic = tuple[Pid, Pid | type[Input]]
+"""A node, and what a report to it is about: another node, the leader, or the membership."""
+
+Reports = PersistentMap[Topic, Input | None]
+"""The latest oracle report on each topic; None if the node may have lost it in a crash."""
+
+
+def topic(ask: Ask) -> Topic | None:
+    """Return the topic of an oracle report, or None for any other input."""
+    if isinstance(ask.input, Appoint | NewView):
+        return ask.pid, type(ask.input)
+    return (ask.pid, ask.input.who) if isinstance(ask.input, Oracle) else None
+
+
+def reported(reports: Reports, action: Action) -> Reports:
+    """Return the oracle reports after an action."""
+    if isinstance(action, Ask) and (about := topic(action)):
+        return reports.set(about, action.input)
+    if isinstance(action, Recover):
+        return PersistentMap({t: None if t[0] == action.pid else r for t, r in reports.items()})
+    return reports
