@@ -52,6 +52,7 @@ class _Kind(StructMeta):
         leaves: Assumption | None = None,
         signed: bool = False,
         duration: int | None = None,
+        periodic: bool | None = None,
         **options: Any,
     ) -> Any:
         kind: Any = super().__new__(mcs, name, bases, namespace, **options)
@@ -62,6 +63,8 @@ class _Kind(StructMeta):
             if not (issubclass(kind, Timer) and type(duration) is int and duration > 0):
                 raise TypeError(f"{name}: duration is for timers, and is a positive whole number")
             kind.__duration__ = duration
+        if periodic is not None:
+            kind.__periodic__ = periodic
         return kind
 
 
@@ -89,9 +92,11 @@ class Timer(Event):
 
     `class Election(Timer, duration=30)` tells the live schedule how long it runs in a model without
     clocks, unless `set_timer` gives `after`.  It may still fire at any time in other schedules.
+    Setting it again restarts that countdown, unless it is declared with `periodic=True`.
     """
 
     __duration__: ClassVar[int] = 10
+    __periodic__: ClassVar[bool] = False
 
     @property
     def bare(self) -> Timer:

@@ -60,7 +60,9 @@ class NominalClock(Record):
             }
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
-                    starting[effect.timer] = effect.after or effect.timer.bare.__duration__
+                    timer = effect.timer
+                    if not (timer.bare.__periodic__ and (pid, timer) in running):
+                        starting[timer] = effect.after or timer.bare.__duration__
                 elif type(effect) is CancelTimer:
                     starting.pop(effect.timer, None)
                     if (pid, effect.timer) in running:

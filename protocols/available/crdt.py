@@ -47,7 +47,7 @@ class Update(Input):                  verb: Verb; value: str
 class Read(Input):                    pass
 class Answer(Decision):               value: Any
 class Merge(Message, label="STATE"):  state: State; log: frozenset[Done]
-class Gossip(Timer):                  pass
+class Gossip(Timer, periodic=True): pass
 # fmt: on
 
 
