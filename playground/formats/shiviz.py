@@ -16,7 +16,7 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.values import replace
 from playground.views.diagram import StepLog
-from playground.views.view import say
+from playground.views.view import positional
 
 HEAD = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"
 """How ShiViz has to read the rest, and, left empty, what would stand between several runs."""
@@ -43,7 +43,7 @@ def _deed(event: StepRecord, pid: Pid) -> str:
     came = event.what if event.action == "deliver" else None
     told = [output for teller, output in event.told if teller == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
-    parts = [f"{event.id} {say(came)}" if came else event.command]
+    parts = [f"{event.id} {positional(came)}" if came else event.command]
     parts += [event.note] if event.note else []
     parts += [own.sends] if own.sent else []
-    return " · ".join([*parts, *(f"outputs {say(output)}" for output in told)])
+    return " · ".join([*parts, *(f"outputs {positional(output)}" for output in told)])

@@ -16,7 +16,7 @@ from playground.histories.causality import convergent
 from playground.histories.history import UNKNOWN, History, said
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.session.session import Session
-from playground.views.view import say
+from playground.views.view import positional
 
 
 @dataclass(frozen=True)
@@ -100,7 +100,7 @@ def seating(session: Session) -> Seating:
         Seat(
             pid,
             side,
-            say(asked[pid]),
+            positional(asked[pid]),
             _told(last[pid]),
             _available(last[pid], pid in busy, pid in world.down),
             consistent(history, {pid}),
@@ -148,7 +148,7 @@ def _told(last: Event) -> str:
             return ""
         case registers.Returned(value):
             return said(value)
-    return say(last)
+    return positional(last)
 
 
 def sides(world: World) -> tuple[tuple[Pid, ...], ...]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from playground.protocol.labels import describe
 from playground.text.signatures import brief
 from playground.text.styled_text import short
 from playground.values import Map
@@ -16,6 +17,17 @@ def delta(was: object, now: object) -> str:
     """ "+{(c,l2):ATTACK} -{(c,l1):ATTACK}"; "" where both values in full say it better."""
     came, went = changes(was, now)
     return " ".join(f"{sign}{part}" for sign, part in (("+", came), ("-", went)) if part)
+
+
+def change_label(was: object, now: object) -> str:
+    """A change in terms of labels: "(1,p1) → (2,p1)", or "+{a2} -{a1}" for a long collection."""
+    parts = _parts(was, now)
+    if parts is None or _are_short(was, now):
+        old, new = describe(was), describe(now)
+        return f"{old} → {new}" if old != new else f"{new} (updated)"
+    return " ".join(
+        f"{sign}{describe(part)}" for sign, part in zip("+-", parts, strict=True) if part
+    )
 
 
 def changes(was: object, now: object) -> tuple[str, str]:

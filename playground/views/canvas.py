@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from playground.protocol import Pid
 from playground.session.events import StepRecord
+from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merged, pad, width
 from playground.values import Record
 from playground.views.view import say
@@ -137,7 +138,7 @@ class Canvas:
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.holds(text):
-            text = clip(text, self.lanes.pitch - 3)
+            text = elide(text, self.lanes.pitch - 3).removesuffix("…").rstrip()
             self.put(x + 2, text if width(text) == len(text) else "…", tag)
 
     def _arrow(self, src: Pid, dst: Pid, name: str, head: str, tag: str, shaft: str = "─") -> None:

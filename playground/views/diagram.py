@@ -32,7 +32,8 @@ from playground.session.transitions import (
     ReplayMessage,
     SessionAction,
 )
-from playground.text.styled_text import Cell, Line, clip_line, length, line, width
+from playground.text.elision import elide_line
+from playground.text.styled_text import Cell, Line, length, line, width
 from playground.views.canvas import Canvas, Lanes
 from playground.views.view import at_once, refuses, say
 
@@ -248,7 +249,7 @@ def diagram_line(
     whole = line(*head, (_whole_parts(note[0], columns - length(head)), note[1]))
     if here and length((*whole, NOW)) <= columns:
         return *whole, NOW
-    return clip_line(whole, columns) if length((*number, *drawn)) + 1 < columns else whole
+    return elide_line(whole, columns) if length((*number, *drawn)) + 1 < columns else whole
 
 
 def _whole_parts(note: str, columns: int) -> str:

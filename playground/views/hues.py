@@ -62,7 +62,8 @@ class Hues:
     def _compile(self) -> None:
         ballot = rf"\(\d+, ?(?P<leader>{_any(self._leaders)})\)"
         words = _any(self._values)
-        alone, in_digest = rf"(?<![\w.])(?:{words})(?![\w.=(])", rf"(?<=_)(?:{words})(?=\.\w)"
+        alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(]))"
+        in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         words = _any(self._values.keys() - ARTICLES)
         article = r"|(?<=[\w,] )A" if "A" in self._values else ""  # which begins no sentence

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Any
 
+from playground.protocol.display import describe
 from playground.protocol.pictures import Cell, Mark
-from playground.text.styled_text import short
 
 
 def text_of(cell: Any) -> str:
     value = cell.value if isinstance(cell, Cell) else cell
-    return value if isinstance(value, str) else short(value)
+    return value if isinstance(value, str) else describe(value)
 
 
 def mark_of(cell: Any) -> Mark:

@@ -9,8 +9,9 @@ from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, line, visible
+from playground.views.node_rows import field_rows
 from playground.views.timers import timer_views
-from playground.views.view import rows, say
+from playground.views.view import say
 
 SHOWN = 12
 """How many messages are told one by one."""
@@ -116,7 +117,7 @@ def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:
     was, now = pid in before.world.down, pid in after.world.down
     if was != now:
         yield line("  ", ("✖ down" if now else "▲ up again", "bad" if now else "good"))
-    for row in rows(after.world.nodes[pid], before.world.nodes[pid]):
+    for row in field_rows(after.world.nodes[pid], before.world.nodes[pid]):
         if row.news:
             yield line(f"  {row.name} ", (visible(row.news), "now"))
         elif row.was is not None:

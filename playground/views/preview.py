@@ -21,8 +21,10 @@ from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight, MessageAction, Transition, advance
 from playground.text import commands as c
+from playground.text.delta import change_label
+from playground.text.elision import elide_line
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, length, line
+from playground.text.styled_text import Line, length, line, wrap
 from playground.values import Map, Record, replace
 from playground.views.guards import Guard, GuardResult, guards
 from playground.views.view import down_since, handler, happened, refuses, say
@@ -154,7 +156,7 @@ def _stopped(
 
 
 def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    effects = [f"{c.field}: {c.brief}" for c in event.changes]
+    effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
     effects += [_sends(f.envelope) for f in event.sent]
     effects += [f"outputs {say(output)}" for _, output in event.told]
     effects += [event.note] if event.note else []
@@ -258,6 +260,7 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
         refusal = effect.startswith(REFUSES)
         lines.append(line(("→ ", "now"), (effect, "refusal" if refusal else "")))
     lines += [line(("= ", "dim"), (whole, "strong"))] if whole else []
+    lines = [part for cells in lines for part in wrap(cells, columns, indent=2)]
     for (code, runs), why in zip(found.code, found.reasons, strict=True):
         mark = ("▸ ", "now") if runs else ("  ", "")
         told: Line = (mark, (code, "code" if runs else "dim"))
@@ -266,10 +269,10 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
         lines.append(line(*told, reason) if beside else line(*told))
         if why and not beside:
             margin = " " * (len(code) - len(code.lstrip()) + 6)
-            lines.append(line(margin, (why, "old")))
+            lines += wrap(line(margin, (why, "old")), columns, indent=len(margin))
     if found.rule:
-        lines.append(line((found.rule, "dim")))
-    return lines
+        lines += wrap(line((found.rule, "dim")), columns)
+    return [elide_line(cells, columns) for cells in lines]
 
 
 def told_lines(event: StepRecord) -> list[Line]:

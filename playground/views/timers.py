@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from playground.core import Fire
 from playground.protocol import Instant, Pid, Timer
+from playground.protocol.display import describe
 from playground.protocol.events import dotted
 from playground.session.events import spell
 from playground.session.state import State
-from playground.text.styled_text import short
+from playground.text.styled_text import short, visible
 from playground.values import Record, naturally
 
 
@@ -42,7 +43,7 @@ def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
 
 
 def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> TimerView:
-    text = " ".join([type(timer.bare).__name__, *map(short, timer.bare)])
+    text = visible(describe(timer.bare))
     time, due = state.world.time, _due(state, pid, timer)
     when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {short(due)}"
     return TimerView(text, dotted(timer.path), when, new, spell(state, Fire(pid, timer)))

@@ -4,51 +4,54 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Iterable, Sequence
-from dataclasses import fields
 from operator import is_
 
 from playground.core import Crash, Envelope, World
 from playground.core.assumptions import bearable, counted
 from playground.core.clocks import Time
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol import Model, Pid, Property, Role
+from playground.protocol import Model, Pid, Property, Role, Timer
 from playground.protocol.crypto import unproved
 from playground.protocol.detector import LETTERS
-from playground.protocol.roles import one_of_many, variables
+from playground.protocol.display import Pane, describe, pane_of
+from playground.protocol.roles import kinds, one_of_many
 from playground.session.events import StepRecord
 from playground.session.history import History
 from playground.session.schedule import OUT_OF_ORDER, why_not
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.verdicts import Word, blame
-from playground.text.delta import delta
+from playground.text.delta import change_label
 from playground.text.notation import link_text, snake
 from playground.text.signatures import brief
-from playground.text.styled_text import Cell, Line, short
+from playground.text.styled_text import Cell, Line, short, visible
 from playground.values import Record, replace
+from playground.views.node_rows import (
+    VariableRow,
+    constant_rows,
+    field_rows,
+    headline_rows,
+    status_of,
+)
 from playground.views.timers import TimerView, timer_views
 
 
-class VariableRow(Record):
-    """A variable of a node; `was` is None unless it has just changed, and `news` says then what
-    came to a long collection and what went."""
-
-    name: str
-    now: str
-    stable: bool
-    was: str | None = None
-    news: str = ""
-
-
 class NodeView(Record):
-    """A node; `moved` tells that the last step was about it, `since` what it has told the layer
-    above since its last decision."""
+    """A node as its pane shows it.
+
+    rows     the headline rows; `fields` has every variable
+    since    its last output, if that came after its last decision
+    moved    whether the last step was about this node
+    status   "LEADER · term 7"; "" if the role declares none or the node is down
+    leads    whether it is up and considers itself leader
+    queued   the inputs that a client has yet to be given
+    cut      how a partition affects it, such as "cut off"
+    """
 
     pid: Pid
     role: str
     up: bool
     rows: tuple[VariableRow, ...]
-    constants: tuple[VariableRow, ...] = ()
     timers: tuple[TimerView, ...] = ()
     decision: str = ""
     since: str = ""
@@ -56,6 +59,29 @@ class NodeView(Record):
     corrupt: bool = False
     clock: str = ""
     moved: bool = False
+    status: str = ""
+    status_changed: bool = False
+    leads: bool = False
+    queued: str = ""
+    cut: str = ""
+    node: Role | None = None
+    before: Role | None = None
+
+    @property
+    def fields(self) -> list[VariableRow]:
+        """Every variable in full.  Formatted on demand, because logs grow without bound."""
+        queued = [VariableRow("then", self.queued, False)] if self.queued else []
+        return [*(field_rows(self.node, self.before) if self.node else self.rows), *queued]
+
+    @property
+    def constants(self) -> list[VariableRow]:
+        return constant_rows(self.node) if self.node else []
+
+    @property
+    def has_timers(self) -> bool:
+        """Whether the node has a clock or may ever set a timer."""
+        events = (e for part in kinds(self.node) for e in part.handlers) if self.node else ()
+        return bool(self.clock or self.timers) or any(issubclass(e, Timer) for e in events)
 
     @property
     def outcome(self) -> str:
@@ -65,23 +91,38 @@ class NodeView(Record):
 
 def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -> NodeView:
     """The node of this name, with what changed since `before`."""
-    node = now.world.nodes[pid]
-    old = before.world.nodes[pid] if before else node
+    before = before or now
+    node, old = now.world.nodes[pid], before.world.nodes[pid]
+    pane = _pane(now.world, pid)
+    unchanged = old is node and before.world.time is now.world.time
+    old_pane = pane if unchanged else _pane(before.world, pid)
     decision, last = now.latest.get(pid), now.told.get(pid)
+    program = now.world.programs.get(pid)
+    role, up = role_name(node), pid not in now.world.down
     return NodeView(
         pid,
-        role_name(node),
-        pid not in now.world.down,
-        (*rows(node, old), *_to_be_asked(pid, before or now, now)),
-        tuple(constants(node)),
-        timer_views(pid, before or now, now),
-        say(decision.output) if decision else "",
-        say(last.output) if decision and last and last.step > decision.step else "",
-        now.world.fuses.get(pid),
-        pid in now.world.corrupt,
-        _clock(now.world.time, pid) if now.world.time else "",
-        moved,
+        role,
+        up,
+        tuple(headline_rows(pane, old_pane)),
+        timers=timer_views(pid, before, now),
+        decision=say(decision.output) if decision else "",
+        since=say(last.output) if decision and last and last.step > decision.step else "",
+        fuse=now.world.fuses.get(pid),
+        corrupt=pid in now.world.corrupt,
+        clock=_clock(now.world.time, pid) if now.world.time else "",
+        moved=moved,
+        # A crash resets the volatile fields, so the status would describe a node that is not there.
+        status=status_of(pane, role.partition(",")[0]) if up else "",
+        status_changed=up and (pane.status, pane.leads) != (old_pane.status, old_pane.leads),
+        leads=up and pane.leads,
+        queued=" · ".join(map(say, program.inputs)) if program else "",
+        node=node,
+        before=old,
     )
+
+
+def _pane(world: World, pid: Pid) -> Pane:
+    return pane_of(world.nodes[pid], world.time.local(pid) if world.time else None)
 
 
 def fates(views: Sequence[NodeView]) -> Line:
@@ -93,15 +134,6 @@ def fates(views: Sequence[NodeView]) -> Line:
     for who, fact in at_once(facts):
         cells += [(f"{who} ", "name"), (fact, "good" if fact[0] == "★" else "bad"), ("   ", "")]
     return tuple(cells[:-1])
-
-
-def _to_be_asked(pid: Pid, before: State, now: State) -> list[VariableRow]:
-    """What a client is still to be asked, one after the other."""
-    program, old = now.world.programs.get(pid), before.world.programs.get(pid)
-    left, was = (" · ".join(map(say, p.inputs)) if p else "" for p in (program, old))
-    if not (left or was):
-        return []
-    return [VariableRow("then", left or "nothing", False, was if was != left else None)]
 
 
 def _clock(time: Time, pid: Pid) -> str:
@@ -149,24 +181,6 @@ def _moved(last: World, now: World) -> set[Pid]:
     return (changed if len(changed) <= 2 else set()) | (last.down ^ now.down)
 
 
-def rows(node: Role, before: Role | None = None) -> list[VariableRow]:
-    """The variables of a node, in the order of its class."""
-    old = {} if before is None or before is node else {n: v for n, v, _ in variables(before)}
-    found = []
-    for name, now, on_disk in variables(node):
-        was = old.get(name, now)
-        row = VariableRow(name, brief(now), on_disk)
-        found.append(row if was == now else replace(row, was=brief(was), news=delta(was, now)))
-    return found
-
-
-def constants(node: Role) -> list[VariableRow]:
-    """What never changes: its name aside, whom it knows and how it was set up."""
-    told = {"pid", *node.variables(), *node.layers}
-    names = [f.name for f in fields(node) if f.name not in told]
-    return [VariableRow(name, short(getattr(node, name)), False) for name in names]
-
-
 def role_name(node: Role) -> str:
     """ "acceptor", "two faced", or "acceptor, bug StalePromise"."""
     kind = type(node)
@@ -180,7 +194,12 @@ def _words(kind: type[Role]) -> str:
 
 
 def say(event: ProtocolEvent) -> str:
-    """An event as short as can be: "Accept (1,p1) A"."""
+    """The name and label of an event: "Vote term 7 · granted"."""
+    return visible(describe(event))
+
+
+def positional(event: ProtocolEvent) -> str:
+    """The name and field values of an event, for output that programs read: "Vote 7 true"."""
     return " ".join([type(event).__name__, *map(brief, event)])
 
 
@@ -409,9 +428,8 @@ def happened(event: StepRecord) -> str:
     parts = []
     if event.what is not None and event.src:
         parts.append(f"{say(event.what)} {event.src}>{event.dst}")
-    parts += [
-        f"{who}.{w}" for who, w in at_once((c.pid, f"{c.field} {c.brief}") for c in event.changes)
-    ]
+    changes = ((c.pid, f"{c.field} {change_label(c.old, c.new)}") for c in event.changes)
+    parts += [f"{who}.{change}" for who, change in at_once(changes)]
     if event.sent and event.action not in ("forge", "replay", "duplicate", "edit"):
         parts.append(event.sends)
     elif event.sent:

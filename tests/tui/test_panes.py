@@ -10,8 +10,9 @@ import pytest
 from playground.text.styled_text import plain
 from playground.tui.widgets.nodes import Nodes, pane_lines
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.node_rows import VariableRow
 from playground.views.timers import TimerView
-from playground.views.view import NodeView, VariableRow
+from playground.views.view import NodeView
 from tests.tui.driver import Driver, on_screen, playing
 
 

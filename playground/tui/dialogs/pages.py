@@ -24,8 +24,9 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import StoryPane
 from playground.values import replace
 from playground.views.moments import branches, changed
+from playground.views.node_rows import VariableRow
 from playground.views.tree import branches_of, summary
-from playground.views.view import VariableRow, assumptions, judged, node_view, property_rows
+from playground.views.view import assumptions, judged, node_view, property_rows
 
 SIGNS = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
@@ -205,8 +206,8 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     )
     state = "up" if view.up else "down"
     items = [Item(line((f"{view.role}, {state}", "strong")))]
-    names = max((width(row.name) for row in (*view.rows, *view.constants)), default=0)
-    for row in view.rows:
+    names = max((width(row.name) for row in (*view.fields, *view.constants)), default=0)
+    for row in view.fields:
         items += _variable(row, new.get(row.name), old.get(row.name), names)
     items += [_field(row, "=", names) for row in view.constants]
     items += [Item(line(("◷ ", "warn"), str(t)), f":{t.command}") for t in view.timers]

@@ -53,7 +53,7 @@ class ViewGestures(Part):
         session = self.play.game.session
         if nodes.has_focus:
             view = node_view(nodes.pid, None, session.state)
-            text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.rows)
+            text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
         elif diagram.has_focus and diagram.step:
             text = diagram.chronicle[diagram.step].event.command
         elif self.play.query_one(Log).has_focus or not flights:

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from playground.text.styled_text import Cell, Line, clip, clip_line, length, line, spread, width
-from playground.tui.widgets.fields import field_lines, fields_in_line, telling, whole_fields
-from playground.views.view import NodeView, VariableRow
+from playground.protocol.labels import SEPARATOR
+from playground.text.elision import elide, elide_line
+from playground.text.styled_text import Cell, Line, clip_line, length, line, spread, width
+from playground.tui.widgets.fields import full_lines, headline_lines, headlines_in_line
+from playground.views.view import NodeView
 
-ROLE = 11
-"""Columns for the name of a role in a single line."""
+STATUS = 20
+"""Columns for the status of a node that has a single line."""
 
 CALM = {"now": "strong", "old": "dim"}
 """What an earlier step of the same command changed is marked, but less than what the last did."""
@@ -23,8 +25,7 @@ def pane_lines(
     selected: bool = False,
     whole: bool = False,
 ) -> list[Line]:
-    """The frame and what is in it, in exactly so many columns and rows; also what never changes, if
-    it is to be the `whole`."""
+    """A framed pane of exactly this size: the headline rows, or with `whole` every field."""
     if columns < 6 or rows < 1:
         return []
     if rows == 1:
@@ -32,30 +33,34 @@ def pane_lines(
     tag = "now" if view.moved else "focus" if selected else "frame" if view.up else "dim"
     side = "│" if view.up else "┊"
     inside = columns - 3  # its first columns are for marks, so it needs no margin on the left
-    body, hidden = _body(view, inside, rows - 2, view.constants if whole else ())
+    body, hidden = _body(view, inside, rows - 2, whole)
     lines = [_top(view, columns, tag, selected)]
     for cells in body:
-        inner = clip_line(cells, inside)
+        inner = elide_line(cells, inside)
         blank = " " * (inside - length(inner))
         lines.append(line((side, tag), *inner, (f"{blank} {side}", tag)))
     lines.append(_bottom(view, columns, tag, since, hidden))
     return lines
 
 
+def pane_height(view: NodeView) -> int:
+    """Lines for the frame, every headline row and, if the node can have any, its timers."""
+    return 2 + max(len(view.rows) + view.has_timers, 1)
+
+
 def full_height(view: NodeView, columns: int) -> int:
-    """Lines of a pane that leaves nothing out."""
-    timers = _packed(_timers(view), columns - 3, len(view.timers) + 1)
-    return 2 + len(whole_fields(view.rows, columns - 3, view.up)) + len(timers)
+    return pane_height(view)
 
 
 def _single_line(view: NodeView, columns: int, selected: bool) -> Line:
     """ " p2 proposer  ▸value B  n (1,p2)   ◷ Retry" """
     name = (f"{'▶' if selected else ' '}{view.pid}", "now" if view.moved else "name")
-    head = line(name, (f" {clip(view.role, ROLE)}", "dim"), *_state(view, columns), " ")
+    head = line(name, _status(view, min(STATUS, columns // 3)), *_state(view, columns), " ")
+    head += line((f"{view.cut} " if view.cut else "", "bad"))
     timers = _timer_lines(view, columns // 4, 1)
     end = line((view.outcome, "good")) or (timers[0] if timers else ())
-    end = line(*clip_line(end, columns // 3), " ")
-    fields = fields_in_line(view.rows, columns - length(head) - length(end) - 1, view.up)
+    end = line(*elide_line(end, columns // 3), " ")
+    fields = headlines_in_line(view.rows, columns - length(head) - length(end) - 1, view.up)
     return spread(head + (fields if view.moved else _calm(fields)), end, columns)
 
 
@@ -75,11 +80,23 @@ def _state(view: NodeView, columns: int) -> Line:
     return line((whole if width(view.pid) + width(whole) <= columns - 5 else brief, "warn"))
 
 
+def _status(view: NodeView, columns: int) -> Cell:
+    """The status or else the role, after a space; parts that do not fit are dropped."""
+    role, _, bug = view.role.partition(", ")
+    parts = (view.status or role).split(SEPARATOR)
+    if bug or (view.corrupt and role not in map(str.lower, parts)):
+        parts.append(bug or role)  # a traitor's role is its strategy
+    options = [gap.join(parts[:n]) for n in range(len(parts), 0, -1) for gap in (SEPARATOR, " ")]
+    text = next((f" {option}" for option in options if width(option) < columns), "")
+    if view.status_changed and view.moved:
+        return text, "now"
+    return text, "good" if view.leads else "" if view.up else "dim"
+
+
 def _top(view: NodeView, columns: int, tag: str, selected: bool) -> Line:
     state = _state(view, columns)
     room = columns - 5 - length(state) - width(view.pid)
-    role: Cell = (clip(f" {view.role}", max(room, 0)), "" if view.up else "dim")
-    title = clip_line(line((view.pid, "name"), role, *state), columns - 5)
+    title = clip_line(line((view.pid, "name"), _status(view, room), *state), columns - 5)
     rule = "─" * (columns - 4 - length(title))
     return line((f"╭{'▶' if selected else ' '}", tag), *title, (f" {rule}╮", tag))
 
@@ -87,37 +104,56 @@ def _top(view: NodeView, columns: int, tag: str, selected: bool) -> Line:
 def _bottom(view: NodeView, columns: int, tag: str, since: int | None, hidden: int) -> Line:
     more = f"{hidden} more" if hidden else ""
     told: list[str] = [more, f"+{hidden}"] if more else []
-    if view.moved:
+    if view.cut:
+        told = [f"{view.cut} · {text}" for text in told] + [view.cut]
+    elif view.moved:
         both = [f"just now · {more}", f"now · {more}", *told] if more else []
         told = [*both, "just now", "now"]
     elif since is not None:
         told = [f"down since {since}", f"since {since}"]
     outcome = [f" {text} " for text in (view.outcome, view.since) if text]
-    right = next((text for text in outcome if width(text) <= columns - 4), "".join(outcome[-1:]))
-    right = clip(right, columns - 4)
+    free = columns - 4 - (width(view.cut) + 2 if view.cut else 0)
+    right = next((text for text in outcome if width(text) <= free), "".join(outcome[-1:]))
+    right = elide(right.strip(), free - 2)
+    right = f" {right} " if right.strip("…") else ""
     room = columns - 4 - width(right)
     left = next((f" {text} " for text in told if len(text) + 2 <= room), "")
     rule = "─" * (columns - 4 - width(left) - width(right))
-    remark = left, "dim" if tag == "frame" else tag
+    remark = left, "bad" if view.cut else "dim" if tag == "frame" else tag
     return line(("╰─", tag), remark, (rule, tag), (right, "good"), ("─╯", tag))
 
 
-def _body(
-    view: NodeView, columns: int, rows: int, constants: Sequence[VariableRow]
-) -> tuple[list[Line], int]:
-    """So many lines, and how many variables had no room."""
-    timed = bool(view.clock or view.timers)
-    own = timed and (rows > 1 or not view.rows)  # have timers a line of their own?
+def _body(view: NodeView, columns: int, rows: int, whole: bool) -> tuple[list[Line], int]:
+    """Exactly `rows` lines, and the number of rows that did not fit."""
+    # Timers get a line of their own if it is spare, or if rows are hidden anyway.
+    spare = rows > len(view.rows) or 3 < rows < len(view.rows)
+    own = bool(view.clock or view.timers or view.queued) and spare
     room = rows - own
-    shown = telling(view.rows, columns, room)
-    body = field_lines(shown, columns, room, view.up, constants)
+    if whole:
+        body, hidden = _every_field(view, columns, room)
+    else:
+        body = headline_lines(view.rows, columns, room, view.up)
+        hidden = max(len(view.rows) - room, 0)
     body = body if view.moved else [*map(_calm, body)]
     below = _timer_lines(view, columns, 1 + room - len(body)) if own else []
     body += [()] * (rows - len(body) - len(below))
     if view.timers and not own and body:
         [told] = _timer_lines(view, columns, 1)
         body[-1] = _beside(body[-1], told, columns)
-    return body + below, len(view.rows) - min(len(shown), max(room, 0))
+    return body + below, hidden
+
+
+def _every_field(view: NodeView, columns: int, rows: int) -> tuple[list[Line], int]:
+    """Variables, then constants.  A long value leaves one line for each variable after it."""
+    variables = full_lines(view.fields, columns, view.up)
+    body: list[Line] = []
+    for index, lines in enumerate(variables, start=1):
+        kept = lines[: max(rows - len(body) - (len(variables) - index), 1)]
+        if len(kept) < len(lines):
+            kept[-1] += line((" …", "dim"))
+        body += kept
+    body += [cells for lines in full_lines(view.constants, columns, up=False) for cells in lines]
+    return body[:rows], max(len(variables) - rows, 0)
 
 
 def _beside(cells: Line, timers: Line, columns: int) -> Line:
@@ -138,11 +174,13 @@ def _timer_lines(view: NodeView, columns: int, most: int) -> list[Line]:
 
 
 def _timers(view: NodeView) -> list[Line]:
-    """What the clock shows, and each timer."""
+    """The clock, each timer, and the queued inputs."""
     found: list[Line] = [line((view.clock, "dim"))] if view.clock else []
     for timer in view.timers:
         sign, tag = ("now", "now") if timer.new else ("warn", "")
         found.append(line(("◷ ", sign), (timer.brief, tag)))
+    if view.queued:
+        found.append(line(("then ", "dim"), view.queued))
     return found
 
 
@@ -162,13 +200,12 @@ def _packed(parts: Sequence[Line], columns: int, most: int) -> list[Line]:
 
 
 def _and_more(parts: list[Line], missing: int, columns: int) -> list[Line]:
-    """As many of them as leave room to say how many are missing; or the first, and that there are
-    others."""
+    """As many of them as leave room to say how many are missing; at least the first."""
     for kept in range(len(parts), 0, -1):
         told = [*parts[:kept], line((f"+{missing + len(parts) - kept}", "dim"))]
         if length(_joined(told)) <= columns:
             return told
-    return [line(*parts[0], ("…", "dim"))]
+    return [parts[0]]
 
 
 def _joined(parts: Sequence[Line]) -> Line:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import ClassVar
 
 from playground.session.state import InFlightMessage, State
+from playground.text.elision import elide, elide_line
 from playground.text.styled_text import (
     Cell,
     Line,
-    clip_line,
     length,
     line,
     pad,
@@ -205,25 +205,27 @@ def queue_line(
     """ "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7", without its age."""
     ids, link = widths
     stuck = "dim" if row.why or "held" in row.flags else ""
-    kind, _, rest = row.what.partition(" ")
-    label: list[Cell] = [(f"{row.label} ", "dim")] if row.label else []
-    left = line(
-        (mark, "now"),
-        (pad(row.id, ids), stuck),
-        " ",
-        (pad(f"{row.src} > {row.dst}", link), stuck or "name"),
-        " ",
-        *label,
-        (f"{kind} ", stuck or ("refusal" if row.refusal else "kind")),
-        (rest, stuck),
-    )
+    route = (pad(f"{row.src} > {row.dst}", link), stuck or "name")
+    head = line((mark, "now"), (pad(row.id, ids), stuck), " ", route, " ")
+    alias = f"{row.label} " if row.label else ""
     count = (f" ×{alike}" if alike > 1 else "", "now")
     right = line(*_flags(row, row.why), count)
-    if length(left) + length(right) > columns:
+    if length(head + right) + width(alias + row.what) > columns:
         right = line(*_flags(row, in_brief(row.why), brief=True), count)
-    room = columns - length(right)
-    left = clip_line(left, max(room, 12))
-    return line(*left, " " * (room - length(left)), *right)
+    room = columns - length(head + right)
+    if width(alias + row.what) > room:
+        alias = ""  # the fields matter more than the message's name in the paper
+    kind = row.what.partition(" ")[0]
+    rest = elide(row.what[len(kind) + 1 :], room - width(alias + kind) - 1)
+    left = line(
+        *head,
+        (alias, "dim"),
+        (kind, stuck or ("refusal" if row.refusal else "kind")),
+        (f" {rest}".rstrip(), stuck),
+    )
+    right = elide_line(right, columns - length(left))
+    cells = elide_line(line(*left, " " * (columns - length(left + right)), *right), columns)
+    return line(*cells, " " * (columns - length(cells)))
 
 
 SIGNS = {"held": "‖", "copy": "‶", "replay": "‶", "forged": "!", "edited": "~", "bad": "✗"}

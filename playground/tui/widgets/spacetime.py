@@ -10,6 +10,7 @@ from textual.message import Message
 
 from playground.session.causality import Order
 from playground.session.session import Session
+from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip_line, line, width
 from playground.tui.widgets.lines import CursorLines
 from playground.views.canvas import Lanes
@@ -161,7 +162,7 @@ class SpaceTime(CursorLines):
         if self.size_of_row > 1:
             chosen = self.highlighted(index)
             row = overview_line(self.lanes, self._span(index), self.size_of_row, now, chosen)
-            return clip_line(row, self.measure())
+            return elide_line(row, self.measure())
         step = index + 1
         clock = self.chronicle.clock(step) if self.clocks else None
         order = self._orders.get(step, "none")
@@ -172,7 +173,7 @@ class SpaceTime(CursorLines):
         known = self._told.get(step)
         if known is None or known[0] is not moment or known[1] != seen:
             row = diagram_line(self.lanes, moment, now, order, clock, room)
-            row = clip_line(row, self.measure())
+            row = elide_line(row, self.measure())
             if len(self._told) >= KEPT:
                 self._told.clear()
             known = self._told[step] = moment, seen, row

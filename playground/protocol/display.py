@@ -1,0 +1,124 @@
+"""The display vocabulary: what the screen shows of a role, a message or a value.
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"{self.state} · term {self.term}",
+            leads=self.state == "leader",
+            log=as_log(self.log),
+            votes=tally(self.votes, majority(self.peers)),
+        )
+
+    label_as(AppendEntries, "term {term} · commit {commit}")
+
+Declarations belong to classes, so they are no part of a world and cannot affect a run.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sized
+from contextlib import suppress
+from typing import Any
+
+from playground.protocol.labels import SEPARATOR
+from playground.protocol.labels import Listing as Listing
+from playground.protocol.labels import as_list as as_list
+from playground.protocol.labels import as_log as as_log
+from playground.protocol.labels import describe as describe
+from playground.protocol.labels import label_as as label_as
+from playground.protocol.roles import Role, awake
+from playground.values import Instant, Record
+
+_SUBSCRIPTS = str.maketrans("0123456789-", "₀₁₂₃₄₅₆₇₈₉₋")
+
+
+class Pane:
+    """The status and headline rows of a node, as its role's `__pane__` method returns them.
+
+    status  replaces the role's name in the title
+    leads   the node considers itself leader; the first part of its status is shown in capitals
+    rows    the same names in every state, the most important first.  A string is shown as it is,
+            any other value by `describe`.  A row named after a stable field has the disk mark.
+    """
+
+    def __init__(self, status: str = "", /, *, leads: bool = False, **rows: Any) -> None:
+        self.status = str(status)
+        self.leads = bool(leads)
+        self.rows = rows
+
+    def plus(self, **rows: Any) -> Pane:
+        """A copy with rows added or replaced: `super().__pane__().plus(lease=self.until)`."""
+        pane = Pane(self.status, leads=self.leads)
+        pane.rows = self.rows | rows
+        return pane
+
+
+class OnDisk(Record):
+    """Gives the disk mark to a row that is not named after a stable field."""
+
+    value: Any
+
+
+def tally(votes: Sized | int, needed: int) -> str:
+    """Progress towards a quorum: "2/3", or "3/3 ✓" once it is reached."""
+    count = votes if isinstance(votes, int) else len(votes)
+    return f"{count}/{needed}{' ✓' * (count >= needed)}"
+
+
+def subscript(number: int) -> str:
+    """A term or version to attach to a value, as in A₇."""
+    return str(number).translate(_SUBSCRIPTS)
+
+
+def phrase(*parts: object) -> str:
+    """The non-empty strings among `parts` as one label: `phrase("term 7", stale and "stale")`."""
+    return SEPARATOR.join(part for part in parts if isinstance(part, str) and part)
+
+
+def layer_pane(role: Role, name: str) -> Pane:
+    """The pane of one of the role's layers, for use in the role's own `__pane__`."""
+    return pane_of(getattr(role, name), getattr(role, "_clock", None))
+
+
+def pane_of(role: Role, clock: Instant | None = None) -> Pane:
+    """The declared pane of a role; the default if there is none or the declaration raises."""
+    with suppress(Exception):  # forged messages can lead to states that no author has foreseen
+        if (pane := declared_pane(role, clock)) is not None:
+            return pane
+    return _default_pane(role, clock)
+
+
+def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
+    """The result of the role's `__pane__`, if it has one.  Raises what the declaration raises."""
+    declaration = getattr(type(role), "__pane__", None)
+    if declaration is None:
+        return None
+    copy, _ = awake(role)  # a copy can read its clock, and whatever else it does is discarded
+    object.__setattr__(copy, "_clock", clock)
+    pane = declaration(copy)
+    if not isinstance(pane, Pane):
+        raise TypeError(f"{type(role).__name__}.__pane__ must return a Pane, not {pane!r}")
+    return _with_disk_marks(role, pane)
+
+
+def _default_pane(role: Role, clock: Instant | None) -> Pane:
+    """The role's variables in the order of its class, then the rows of its layers."""
+    pane = Pane()
+    for name in role.variables():
+        value = getattr(role, name)
+        pane.rows[name] = describe(value) if isinstance(value, str) else value
+    for name in role.layers:
+        layer = getattr(role, name)
+        if isinstance(layer, Role):
+            below = pane_of(layer, clock)
+            pane.leads |= below.leads
+            pane.rows |= {f"{name}.{row}": value for row, value in below.rows.items()}
+        else:  # instances come and go, and the number of rows must not change
+            pane.rows[name] = as_log(layer)
+    return _with_disk_marks(role, pane)
+
+
+def _with_disk_marks(role: Role, pane: Pane) -> Pane:
+    for name in role.stable_fields.intersection(pane.rows):
+        if not isinstance(pane.rows[name], OnDisk):
+            pane.rows[name] = OnDisk(pane.rows[name])
+    return pane

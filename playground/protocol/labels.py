@@ -1,0 +1,215 @@
+"""Short labels for messages and values.
+
+Labels are for display only: they may omit detail, so they are never parsed or compared by a
+protocol.  Protocol files import these names from `playground.protocol.display`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import suppress
+from fractions import Fraction
+from string import Formatter
+from typing import Any, TypeVar
+
+from playground.protocol.crypto import Signed
+from playground.protocol.events import Event, Message
+from playground.values import Record, names_of, naturally, parts_of, text
+
+T = TypeVar("T")
+
+SEPARATOR = " · "
+"""Separates the parts of a label or status.  Where space is short, the last parts are dropped."""
+
+MAX_ITEMS = 24
+"""Entries of a collection that are formatted for a pane; no pane is wide enough for more."""
+
+INLINE_ITEMS = 7
+"""Entries of a collection that appear inside a label."""
+
+MAX_DEPTH = 3
+"""Values nested deeper than this are only counted or named."""
+
+
+class Listing(Record):
+    """The formatted entries of a collection, which can be shortened to any number of them."""
+
+    items: tuple[str, ...]
+    total: int
+    keep_end: bool = False
+    separator: str = " "
+    brackets: str = ""
+
+    def shortened(self, count: int) -> str:
+        """At most `count` entries, and how many are omitted: "+6 A B C" or "{p1,p2,+3}"."""
+        count = min(count, len(self.items))
+        if self.total and not count:
+            return _entries(self.total)
+        kept = self.items[len(self.items) - count :] if self.keep_end else self.items[:count]
+        omitted = [f"+{self.total - count}"] * (count < self.total)
+        inner = self.separator.join([*omitted, *kept] if self.keep_end else [*kept, *omitted])
+        return f"{self.brackets[:1]}{inner}{self.brackets[1:]}" or "-"
+
+    def __str__(self) -> str:
+        return self.shortened(INLINE_ITEMS)
+
+
+def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
+    """Declare the label of a message, output, input, timer or record.
+
+    `label` is a template over its fields, such as "term {term} · commit {commit}", or a function
+    of the value.  The label of an event follows its class name; that of a record replaces it.
+    """
+    names = names_of(kind) if isinstance(kind, type) else None
+    if names is None:
+        raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
+    if isinstance(label, str):
+        for _, field, _, _ in _TEMPLATES.parse(label):
+            if field is not None and re.split(r"[.\[]", field)[0] not in names:
+                choices = f"choose from {', '.join(names)}" if names else "it has no fields"
+                raise TypeError(f"{kind.__name__} has no field {field!r}; {choices}")
+    elif not callable(label):
+        raise TypeError(f"the label of {kind.__name__} must be a template or a function")
+    kind.__label__ = label  # type: ignore[attr-defined]
+
+
+class _Templates(Formatter):
+    def format_field(self, value: Any, format_spec: str) -> str:
+        return format(value, format_spec) if format_spec else _describe(value, 1)
+
+
+_TEMPLATES = _Templates()
+
+
+def declared_label(value: Any) -> str | None:
+    """The label declared for the value's class, if any.  Raises what the declaration raises."""
+    label = getattr(type(value), "__label__", None)
+    if isinstance(label, str):
+        return _TEMPLATES.vformat(label, (), parts_of(value) or {})
+    return None if label is None else str(label(value))
+
+
+def describe(value: Any) -> str:
+    """A value as the screen shows it: by its declared label, or else without nested brackets."""
+    return _describe(value, 0)
+
+
+def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
+    """Entries of which the newest (last) stay visible: "+6 A B C".  `show` formats one entry."""
+    every = tuple(entries)
+    return _listing(map(show or _entry, every[-MAX_ITEMS:]), len(every), keep_end=True)
+
+
+def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
+    """Entries of which the first stay visible: "A B C +6".  `show` formats one entry."""
+    every = tuple(naturally(entries) if isinstance(entries, frozenset | set) else entries)
+    return _listing(map(show or _entry, every[:MAX_ITEMS]), len(every), keep_end=False)
+
+
+def _entry(value: Any) -> str:
+    return value if isinstance(value, str) and value else _describe(value, 1)
+
+
+def _listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
+    items = tuple(texts)
+    return Listing(items, total, keep_end, ", " if any(" " in item for item in items) else " ")
+
+
+def listing_of(value: Any, depth: int = 0) -> Listing | None:
+    """The default listing of a collection; None for any other value."""
+    if isinstance(value, Listing):
+        return value
+    if not _is_collection(value) or _is_certificate(value):
+        return None
+    is_map = isinstance(value, Mapping)
+    # Sequences and maps keyed by slot number are usually logs.
+    keep_end = isinstance(value, tuple | list) or (is_map and type(next(iter(value), "")) is int)
+    every = naturally(value) if type(value) in (set, frozenset) else list(value)
+    shown = every[-MAX_ITEMS:] if keep_end else every[:MAX_ITEMS]
+    held = [value[key] for key in shown] if is_map else []
+    flat = all(map(_is_scalar, (*shown, *held)))
+    items = [_describe(entry, depth + 1) for entry in shown]
+    if any(entry is not None for entry in held):
+        items = [f"{k}:{_describe(v, depth + 1)}" for k, v in zip(items, held, strict=True)]
+    if flat:
+        brackets = "()" if isinstance(value, tuple | list) else "{}"
+        return Listing(tuple(items), len(value), keep_end, ",", brackets)
+    return _listing(items, len(value), keep_end)
+
+
+def _describe(value: Any, depth: int) -> str:
+    if isinstance(value, Listing):
+        return str(value)
+    if isinstance(value, Signed):
+        return _signed(value, depth)
+    if (fields := parts_of(value)) is not None:
+        return _record(value, fields, depth)
+    if not _is_collection(value):
+        return text(round(value, 2) if isinstance(value, Fraction) else value)
+    if value and depth > MAX_DEPTH:
+        return _entries(len(value))
+    listing = listing_of(value, depth)
+    if listing is None:
+        return _certificate(value, depth)
+    # A list of phrases inside another value would have no visible beginning or end.
+    ambiguous = depth > 0 and listing.separator == ", " and len(value) > 2
+    return _entries(len(value)) if ambiguous else str(listing)
+
+
+def _record(value: Any, fields: dict[str, Any], depth: int) -> str:
+    name = type(value).__name__
+    with suppress(Exception):  # a forged value may be one that its label cannot format
+        if (label := declared_label(value)) is not None:
+            return f"{name} {label}".rstrip() if isinstance(value, Event) else label
+    if depth > MAX_DEPTH:
+        return name
+    if depth or _is_self_explanatory(value, fields):
+        return " ".join([name, *(_describe(held, depth + 1) for held in fields.values())])
+    return f"{name} {SEPARATOR.join(_named(*field) for field in fields.items())}"
+
+
+def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
+    """A single field needs no name, as in "Decided A", unless it is a number in a message."""
+    numeric = any(isinstance(held, int | Fraction | None) for held in fields.values())
+    return len(fields) < 2 and not (numeric and isinstance(value, Message))
+
+
+def _named(name: str, value: Any) -> str:
+    if isinstance(value, bool):
+        return name if value else f"not {name}"
+    return f"{name} {_describe(value, 1)}"
+
+
+def _signed(value: Any, depth: int) -> str:
+    """The body and its chain of signers, innermost first: "ATTACK by c,l1"."""
+    signers: list[str] = []
+    while isinstance(value, Signed):
+        signers.insert(0, text(value.by))
+        value = value.body
+    return f"{_describe(value, depth + 1)} by {','.join(signers)}"
+
+
+def _certificate(proofs: Collection[Signed], depth: int) -> str:
+    bodies = {proof.body for proof in proofs}
+    if len(bodies) > 1:
+        return f"{len(proofs)} signatures"
+    signers = naturally(text(proof.by) for proof in proofs)
+    return f"{_describe(bodies.pop(), depth + 1)} by {','.join(signers)}"
+
+
+def _is_certificate(value: Any) -> bool:
+    is_set = isinstance(value, frozenset) and bool(value)
+    return is_set and all(isinstance(member, Signed) for member in value)
+
+
+def _is_collection(value: Any) -> bool:
+    return isinstance(value, (tuple, frozenset, list, set, dict))
+
+
+def _is_scalar(value: Any) -> bool:
+    return not _is_collection(value) and names_of(type(value)) is None
+
+
+def _entries(count: int) -> str:
+    return "1 entry" if count == 1 else f"{count} entries"

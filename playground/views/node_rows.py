@@ -1,0 +1,74 @@
+"""The state of a node as rows: the headline rows of its pane, or every field in full."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+from playground.protocol import Role
+from playground.protocol.display import OnDisk, Pane
+from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
+from playground.protocol.roles import variables
+from playground.text.delta import delta
+from playground.text.signatures import brief
+from playground.text.styled_text import short, visible
+from playground.values import Record, replace
+
+
+class VariableRow(Record):
+    """A named value of a node.
+
+    was      the previous value, if it has just changed
+    news     what was added to and removed from a long collection
+    listing  the entries of a collection, for fitting it into a pane
+    """
+
+    name: str
+    now: str
+    stable: bool
+    was: str | None = None
+    news: str = ""
+    listing: Listing | None = None
+
+
+def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
+    """The rows of a pane, with what changed since `before`."""
+    found = []
+    for name, value in pane.rows.items():
+        row, old = _headline_row(name, value), before.rows.get(name, value)
+        found.append(row if old == value else replace(row, was=_headline_row(name, old).now))
+    return found
+
+
+def _headline_row(name: str, value: Any) -> VariableRow:
+    stable = isinstance(value, OnDisk)
+    value = value.value if stable else value
+    listing = listing_of(value)
+    shown = (value or "-") if isinstance(value, str) else describe(listing or value)
+    return VariableRow(name, visible(shown), stable, listing=listing)
+
+
+def status_of(pane: Pane, role: str) -> str:
+    """The status of a pane; a leader's begins in capitals, so that it stands out without colour."""
+    if not pane.leads:
+        return visible(pane.status)
+    first, separator, rest = (pane.status or role).partition(SEPARATOR)
+    return visible(f"{first.upper()}{separator}{rest}")
+
+
+def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
+    """Every variable of a node and its layers, in the order of their classes."""
+    old = {} if before is None or before is node else {n: v for n, v, _ in variables(before)}
+    found = []
+    for name, now, on_disk in variables(node):
+        was = old.get(name, now)
+        row = VariableRow(name, brief(now), on_disk)
+        found.append(row if was == now else replace(row, was=brief(was), news=delta(was, now)))
+    return found
+
+
+def constant_rows(node: Role) -> list[VariableRow]:
+    """The fields that never change, except the node's name."""
+    others = {"pid", *node.variables(), *node.layers}
+    names = [f.name for f in fields(node) if f.name not in others]
+    return [VariableRow(name, short(getattr(node, name)), False) for name in names]

@@ -1,0 +1,145 @@
+"""Node panes and the queue as text, for checking that a protocol is readable.
+
+`python -m tests.readability raft paxos` prints moments of a run, each kind of message, and every
+problem that the sweep in `test_readability.py` would report.
+"""
+
+# ruff: noqa: T201
+
+import re
+import sys
+from contextlib import nullcontext, suppress
+from functools import cache
+
+from playground.catalog import scenario, scenarios
+from playground.catalog.catalog import load
+from playground.protocol.display import declared_pane
+from playground.protocol.labels import declared_label
+from playground.protocol.roles import stack, variables
+from playground.scripts.playback import Playback
+from playground.session.schedule import RandomSchedule
+from playground.text.styled_text import plain
+from playground.tui.widgets.node_lines import pane_height, pane_lines
+from playground.tui.widgets.queue import AGE, queue_line
+from playground.values import parts_of
+from playground.views.view import node_view, queue_row
+from tests.test_walks import asked, odds
+
+PANE, QUEUE = 24, 70  # the narrowest pane and the inside of the queue at 120x40
+MAX_ROWS = 5
+STEPS = 120
+
+RAW = re.compile(r"[({][^)}]*[({]|\b[A-Z]\w+\(|frozenset|\bNone\b|\('")
+WORD = re.compile(r"(?<![+\w])\w+")
+COUNTS = re.compile(r"\d+ (entries|entry|more)")
+
+
+@cache
+def scenarios_by_protocol():
+    found = {}
+    for path in scenarios.files().values():
+        if named := re.search(r'^protocol = "(.*)"', path.read_text(), re.MULTILINE):
+            found.setdefault(load(named[1]).name, []).append(path)
+    return found
+
+
+def random_run(name, seed):
+    """A run of the workload with every fault that the model allows."""
+    session = asked(name)
+    session.run(RandomSchedule(seed, odds(session)), STEPS)
+    return session
+
+
+def scripted_runs(name):
+    for path in scenarios_by_protocol().get(name, ()):
+        playback = Playback(scenario.load(path))
+        while playback.done < playback.total:
+            playback.skip()
+        yield playback.session
+
+
+def states(session):
+    last = min(session.state.step, 3 * STEPS)
+    return [session.history.at(0), *(result.state for _, result in session.history.walk(1, last))]
+
+
+def pane(view, columns=PANE):
+    return [plain(cells) for cells in pane_lines(view, columns, pane_height(view))]
+
+
+def message(state, flight, columns=QUEUE):
+    return plain(queue_line(queue_row(state, flight), (4, 9), columns - AGE))
+
+
+def text_problems(lines, unabridged):
+    """Raw nested values, and words that a screen of unlimited width would not show."""
+    words = set(re.findall(r"\w+", unabridged))
+    for line in lines:
+        if RAW.search(line):
+            yield f"raw value: {line}"
+        if not words.issuperset(WORD.findall(COUNTS.sub("", line))):
+            yield f"cut mid-word: {line}"
+
+
+def check_labels(value):
+    """Evaluate the declared labels inside a value without the screen's fallback."""
+    declared_label(value)
+    parts = value if isinstance(value, tuple | frozenset) else (parts_of(value) or {}).values()
+    for part in value.items() if isinstance(value, dict) else parts:
+        check_labels(part)
+
+
+def check_node(state, pid):
+    world = state.world
+    for _, role in stack(world.nodes[pid]):
+        declared_pane(role, world.time.local(pid) if world.time else None)
+    check_labels(tuple(value for _, value, _ in variables(world.nodes[pid])))
+    check_labels(tuple(timer for owner, timer in world.timers if owner == pid))
+    check_labels(state.told.get(pid))
+
+
+def problems(session):
+    """What is unreadable in a run.  Raises what a declaration raises, unless the run is forged."""
+    run = states(session)
+    names, tampered = {}, False
+    for before, state in zip([None, *run], run, strict=False):
+        sent = [f for f in state.in_flight() if before is None or f.key >= before.keys]
+        tampered |= any(flight.origin.startswith(("forged", "edited")) for flight in sent)
+        excused = suppress(Exception) if tampered else nullcontext()
+        for flight in sent:
+            with excused:
+                check_labels(flight.envelope.message)
+            unabridged = f"{message(state, flight, 1000)} full not first"
+            yield from text_problems([message(state, flight)], unabridged)
+        for pid, node in state.world.nodes.items():
+            if before is not None and node is before.world.nodes[pid]:
+                continue
+            with excused:
+                check_node(state, pid)
+            view = node_view(pid, before, state)
+            rows = [row.name for row in view.rows]
+            if len(rows) > MAX_ROWS or (names.setdefault(pid, rows) != rows and not tampered):
+                yield f"too many rows, or not always the same: {pid} {rows}"
+            was = " ".join(row.was or "" for row in view.rows)
+            yield from text_problems(pane(view), " ".join([*pane(view, 1000), was]))
+
+
+def show(name):
+    sessions = [*scripted_runs(name), random_run(name, 0)]
+    print(f"== {name}")
+    run = states(sessions[0])
+    for at in (len(run) // 2, len(run) - 1):
+        views = [node_view(pid, run[at - 1], run[at]) for pid in run[at].world.rules.pids][:6]
+        height = max(map(pane_height, views))
+        for row in zip(*(pane_lines(view, PANE, height) for view in views), strict=True):
+            print("".join(map(plain, row)))
+    flights = ((s, f) for each in sessions[::-1] for s in states(each) for f in s.in_flight())
+    for state, flight in {type(f.envelope.message): (s, f) for s, f in flights}.values():
+        print(message(state, flight).rstrip())
+    for problem in list(dict.fromkeys(p for each in sessions for p in problems(each)))[:8]:
+        print("!", problem)
+
+
+if __name__ == "__main__":
+    for argument in sys.argv[1:]:
+        show(load(argument).name)
