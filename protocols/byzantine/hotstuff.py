@@ -87,8 +87,10 @@ class Orderer(Role):
         if m.body.t == last:
             self.send(Reply(self.v, last, result), to=m.by)
         elif m.body.t > last and m.by not in self.replicas:
+            idle = not self.waiting
             self.waiting |= {named(m): m}
-            self.watch()
+            if idle:  # otherwise retries would keep a dead leader's view alive
+                self.watch()
             self.propose()
 
     def propose(self) -> None:
@@ -208,8 +210,10 @@ class Replica(Orderer):
             if not self.safe(chain, high):
                 return
             self.follow(v)
+            idle = not self.waiting
             self.waiting |= {named(m): m for m in chain if self.is_new(m)}
-            self.watch()
+            if idle or self.may_vote(v, "prepare"):  # repeating a proposal buys no time
+                self.watch()
             self.vote(v, "prepare", chain)
 
     def safe(self, chain: Chain, high: QC) -> bool:
