@@ -14,7 +14,7 @@ Source  Lamport, "Time, Clocks" (1978) and "The Part-Time Parliament" (1998); Sc
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -153,20 +153,28 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
     return grid("slot", entries, map(str, slots), cells)
 
 
-def progress(*roles: type[Role]) -> Property:
-    """Something is committed, and the nodes of these roles that are up all know it."""
+def progress(
+    *roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None = None
+) -> Property:
+    """The goal that a command is committed, and that all running nodes of these roles have output
+    every commit.  Outputs don't show what a node has forgotten or is still working on, so
+    `caught_up(node, slot)` says whether it holds the log up to that slot and no open command."""
 
     @eventually(sees=[commits], lasting=False)
     def committed(system: System) -> Verdict:
         known = {commit for _, commit in system.seen(commits)}
-        up = [node.pid for role in roles for node in system.up(role)]
+        up = [node for role in roles for node in system.up(role)]
+        last = max((commit.slot for commit in known), default=0)
+        if caught_up and not all(caught_up(node, last) for node in up):
+            return False
         told = system.seen(commits)
         return any(c.command is not None for c in known) and told >= {
-            (pid, commit) for pid in up for commit in known
+            (node.pid, commit) for node in up for commit in known
         }
 
     names = " and ".join(role.__name__.lower() for role in roles)
-    doc = f"Something is committed, and every {names} that is up knows all that is."
+    also = " and holds no open command" if caught_up else ""
+    doc = f"A command is committed, and every running {names} knows all commits{also}."
     return replace(committed, doc=doc)
 
 

@@ -131,7 +131,7 @@ no_gaps = multi_paxos.no_gaps
 one_command_per_slot = multi_paxos.one_command_per_slot
 only_chosen = multi_paxos.only_chosen
 promises_kept = multi_paxos.promises_kept
-committed = logs.progress(Server)
+committed = logs.progress(Server, caught_up=Server.is_caught_up)
 fresh = logs.fresh.known_as("ML.S2", needs=TRUST | {"drift"})
 logs_by_slot = multi_paxos.logs_by_slot
 

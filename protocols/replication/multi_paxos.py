@@ -229,6 +229,10 @@ class Server(Role):
         """The commands that it has imposed, as far as it does not know that they are chosen."""
         return [c for slot, c in self.imposed.items() if c not in (None, self.log.get(slot))]
 
+    def is_caught_up(self, slot: Slot) -> bool:
+        proposing = self.phase == "leading" and self.undecided()
+        return self.done >= slot and not (self.waiting or proposing)
+
     @upon(Retry)
     def retry(self) -> None:
         """As long as you are to lead: bid again if you were refused, else repeat yourself."""
@@ -307,7 +311,7 @@ votes = ever(Server, "votes")
 same_log = logs.same_log.known_as("MP.S2")
 validity = logs.validity
 no_gaps = logs.no_gaps
-committed = logs.progress(Server)
+committed = logs.progress(Server, caught_up=Server.is_caught_up)
 
 
 @picture(sees=[logs.commits])

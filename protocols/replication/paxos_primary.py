@@ -29,7 +29,7 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, eventually, from_setup, layer, logs
 from playground.protocol import ranked, showpiece, stable, upon
-from playground.protocol.detector import Accuse, Appoint, Suspect
+from playground.protocol.detector import Accuse, Appoint, Detector, Suspect
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
@@ -125,11 +125,21 @@ class Replica(Role):
 
     @upon(Again)
     def repeat(self) -> None:
+        """Resend the log.  Propose a new group again too: the last proposal may have gone to a dead
+        leader, or lost its epoch to another one."""
         self.set_timer(Again())
         if self.leads():
             self.replicate()
+        if suspects := self.suspects():
+            self.exclude(suspects[0])
 
     # ---- groups, by Paxos
+
+    def suspects(self) -> list[Pid]:
+        """The other members of the group that the failure detector suspects now."""
+        detectors = [part for _, part in stack(self.groups) if isinstance(part, Detector)]
+        suspected = {pid for detector in detectors for pid in detector.suspected} - {self.pid}
+        return [pid for pid in self.group.members if pid in suspected]
 
     @upon(Suspect)
     def exclude(self, who: Pid) -> None:
@@ -199,12 +209,15 @@ def nothing_lost(system: System) -> Verdict:
 
 @eventually(sees=[logs.commits], lasting=False)
 def committed(system: System) -> Verdict:
-    """Something is committed, and everybody in the latest group who is up knows all that is."""
+    """A command is committed, and every running member of the latest group knows all commits and
+    waits for neither a command nor a new group."""
     groups = [replica.group for replica in system.up(Replica)]
     members = max(groups, key=lambda group: group.epoch).members if groups else ()
     told = {*commands(system)}
-    up = [replica.pid for replica in system.up(Replica) if replica.pid in members]
-    return bool(told) and all((pid, *entry) in told for pid in up for _, *entry in told)
+    up = [replica for replica in system.up(Replica) if replica.pid in members]
+    if not (told and up) or any(r.done < len(r.log) or r.suspects() for r in up):
+        return False
+    return all((r.pid, *entry) in told for r in up for _, *entry in told)
 
 
 @picture(sees=[logs.commits])

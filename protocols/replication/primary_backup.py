@@ -231,7 +231,7 @@ ASSUMED: frozenset[Assumption] = PUNCTUAL | {"fifo", "crash-stop"}
 same_log = logs.same_log.known_as("PB.S2", needs=ASSUMED)
 validity = logs.validity
 no_gaps = logs.no_gaps
-committed = logs.progress(Replica)
+committed = logs.progress(Replica, caught_up=lambda r, slot: slot <= r.done == len(r.log))
 
 
 def acting(system: System) -> list[Replica]:

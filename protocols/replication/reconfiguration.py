@@ -116,5 +116,5 @@ same_log = multi_paxos.same_log
 validity = multi_paxos.validity
 no_gaps = multi_paxos.no_gaps
 promises_kept = multi_paxos.promises_kept
-committed = logs.progress(Server)
+committed = logs.progress(Server, caught_up=Server.is_caught_up)
 logs_by_slot = multi_paxos.logs_by_slot

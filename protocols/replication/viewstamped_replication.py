@@ -311,7 +311,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 same_log = logs.same_log.known_as("VR.S1")
 validity = logs.validity
 no_gaps = logs.no_gaps
-committed = logs.progress(Replica)
+committed = logs.progress(Replica, caught_up=lambda r, slot: slot <= r.commit == len(r.log))
 
 
 @always("VR.S2", sees=[logs.commits])
