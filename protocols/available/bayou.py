@@ -26,11 +26,11 @@ Source   Terry et al., "Managing update conflicts in Bayou" (1995), whose exampl
 
 from collections.abc import Iterable
 
-from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, pids, showpiece, stable, upon
 from playground.protocol.pictures import Table, grid, picture
+from playground.protocol.replies import answers, no_reply
 
 Hour = int
 Stamp = tuple[int, Pid]

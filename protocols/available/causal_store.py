@@ -27,11 +27,11 @@ Source   Ahamad et al., "Causal memory" (1995), for the strict sense; Bouajjani 
          clocks" (1978); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, monotone, pids
 from playground.protocol import registers, showpiece, stable, upon
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
+from playground.protocol.replies import no_reply
 
 VectorTime = Map[Pid, int]  # how many writes of each replica
 Stamp = tuple[int, Pid]  # grows along with causes; the name decides between equals

@@ -21,11 +21,11 @@ Source   Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Con
 from collections.abc import Iterable
 from typing import Any, Literal
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
 from playground.protocol.pictures import Cell, Mark, Table, picture
+from playground.protocol.replies import no_reply
 
 Verb = Literal["increment", "decrement", "add", "remove", "assign"]
 Dot = tuple[Pid, int]  # an update: where, and which one of those there

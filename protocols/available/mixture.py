@@ -20,13 +20,13 @@ Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent 
 
 from collections import Counter
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Instant, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, eventually, layer, stable, trace, upon
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
+from playground.protocol.replies import answers
 from playground.protocol.roles import stack
 from protocols.available.crdt import highest
 

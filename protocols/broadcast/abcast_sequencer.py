@@ -19,10 +19,10 @@ Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed 
          (1991); with their methods PB and, for `direct`, BB.
 """
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
+from playground.protocol.replies import no_reply
 from protocols.broadcast._total_order import Item, Member, Place
 
 

@@ -17,10 +17,10 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
          programming" (1986), for the experiment.
 """
 
-from playground.protocol.replies import one_at_a_time
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, eventually, inputs, outputs, pids, upon
 from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.replies import one_at_a_time
 
 
 # fmt: off

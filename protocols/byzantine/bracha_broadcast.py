@@ -23,11 +23,11 @@ Source   Bracha, "Asynchronous Byzantine agreement protocols" (1987).
 from collections.abc import Iterable
 from typing import Literal, get_args
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, at_most_one, eventually, inputs, outputs
 from playground.protocol import pids, showpiece, upon
 from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.replies import answers
 
 Value = Literal["X", "Y"]
 

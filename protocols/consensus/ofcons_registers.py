@@ -22,7 +22,6 @@ Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alph
 
 from typing import Annotated, Literal
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Output, Pid, Record, Role
 from playground.protocol import System, Verdict, consensus, eventually, layers, outputs
 from playground.protocol import pids, ranked, showpiece, upon
@@ -32,6 +31,7 @@ from playground.protocol.model import Link
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.registers import Read, Returned, Write, Written
 from playground.protocol.registers import Value as Held
+from playground.protocol.replies import answers
 
 Ballot = Annotated[int, ranked]
 Phase = Literal["idle", "entering", "reading", "imposing", "checking"]

@@ -25,13 +25,13 @@ Source   The pseudo-code in "Fault-Tolerant Distributed Services and Paxos" (lec
 from collections import Counter
 from typing import Annotated, Literal as OneOf
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import System, Verdict, always, between, breaks, eventually, ever
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
 from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.replies import answers
 
 Ballot = Annotated[int, ranked]
 Phase = OneOf["idle", "reading", "imposing"]

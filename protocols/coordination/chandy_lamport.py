@@ -27,13 +27,13 @@ from collections.abc import Iterator
 from itertools import pairwise, permutations
 from math import inf
 
-from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map, Message, Model
 from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
 from playground.protocol import from_setup, inputs, layer, outputs, pids, upon
 from playground.protocol.diaries import diary
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Bar, Cell, Timeline, periods, picture
+from playground.protocol.replies import answers, no_reply
 
 Sums = Map[Pid, int]
 

@@ -26,7 +26,6 @@ Source   Burrows, "The Chubby Lock Service for Loosely-Coupled Distributed Syste
 from fractions import Fraction
 from typing import Annotated
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Deadline, Decision, Input, Instant, Layers, Map, Message
 from playground.protocol import Model, Moment, Nodes, Output, Pid, Record, Role, System, Timer
 from playground.protocol import Verdict, always, eventually, layer, outputs, pids, ranked, stable
@@ -35,6 +34,7 @@ from playground.protocol.detector import Appoint
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Cell, Table, of_nodes, on_the_clock, own_clocks, picture
+from playground.protocol.replies import no_reply
 from playground.protocol.roles import stack
 
 Session = tuple[Pid, Annotated[int, ranked]]  # a client, and which of its sessions

@@ -18,12 +18,12 @@ Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed Sys
 from collections.abc import Iterator
 from typing import Annotated
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
+from playground.protocol.replies import no_reply
 
 Time = Annotated[int, ranked]
 Vector = Map[Pid, int]

@@ -20,11 +20,11 @@ Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; 
 from collections import Counter
 from typing import Literal
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import outputs, showpiece, stable, trace, upon
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
+from playground.protocol.replies import answers
 
 Number = int  # of a withdrawal
 

@@ -35,11 +35,11 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 
 from typing import Literal
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import Signed, System, Tick, Verdict, always, eventually, from_setup
 from playground.protocol import measure, outputs, pids, sent, upon
 from playground.protocol.pictures import Cell, Table, picture
+from playground.protocol.replies import no_reply
 
 Plan = Literal["faithful", "selfish", "quitter"]
 Rules = Literal["none", "balanced", "audit"]

@@ -30,7 +30,6 @@ from collections.abc import Iterator
 from fractions import Fraction
 from typing import Annotated, Literal
 
-from playground.protocol.replies import answers
 from playground.protocol import Ask, Clash, Crashed, Deadline, Event, Instant, Map, Message, Model
 from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer, Verdict, always
 from playground.protocol import between, eventually, outputs, pids, ranked, registers, sent
@@ -47,6 +46,7 @@ from playground.protocol.pictures import (
     picture,
 )
 from playground.protocol.registers import Read, Returned, Value
+from playground.protocol.replies import answers
 
 Epoch = Annotated[int, ranked]  # numbers the grants: the token that fences
 Nonce = tuple[int, Annotated[int, ranked]]  # numbers the messages of a client, over all its lives
@@ -83,7 +83,7 @@ class Loaded(Returned):
     epoch: Epoch
 
 
-@answers(Store, registers.Read, refusal=True)
+@answers(Store, Read, refusal=True)
 class Fenced(Output):
     """It no longer owns the lease, and finds out only now."""
 

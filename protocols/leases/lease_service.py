@@ -23,7 +23,6 @@ Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failur
 from fractions import Fraction
 from typing import Annotated
 
-from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Crashed, Deadline, Decision, Event, Input, Instant
 from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, between, eventually, outputs, pids, ranked
@@ -31,6 +30,7 @@ from playground.protocol import showpiece, stable, upon
 from playground.protocol.diaries import diary
 from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
+from playground.protocol.replies import answers, no_reply
 
 Epoch = Annotated[int, ranked]  # numbers the grants, and so tells apart what their holders do
 Nonce = tuple[int, Annotated[int, ranked]]  # numbers the requests of a node, over all its lives

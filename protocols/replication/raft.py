@@ -34,12 +34,12 @@ from collections.abc import Iterable
 from itertools import combinations, product
 from typing import Annotated, Literal
 
-from playground.protocol.replies import no_reply
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, ever, logs
 from playground.protocol import majority, pids, ranked, showpiece, stable, upon
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
 from playground.protocol.pictures import Table, picture
+from playground.protocol.replies import no_reply
 
 Term = Annotated[int, ranked]
 Entry = tuple[Term, Command]

@@ -26,13 +26,13 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Literal
 
-from playground.protocol.replies import answers, no_reply
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, Role, System
 from playground.protocol import Verdict, always, in_flight, measure, pids, transports, upon
 from playground.protocol.graphs import Edge, Graph, complete, hypercube, line, mesh, ring, star
 from playground.protocol.graphs import tree, way, without
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Arrow, Network, network, picture
+from playground.protocol.replies import answers, no_reply
 from playground.protocol.transports import Arrived, Transmit, handed
 
 Shape = Literal["complete", "star", "ring", "one_way", "line", "mesh", "torus", "tree", "hypercube"]
