@@ -245,7 +245,7 @@ async def test_whoever_undoes_a_part_of_the_script_or_leaves_it_comes_back_by_on
         assert d.step == 7 and "narration · 1 of 11" in d.text()
         assert "(7 steps)" in d.text()  # as if none had been undone
         await d.press("x", "s")
-        assert "narration · 1 of 11 · left, B goes back" in d.text()
+        assert "narration · 1 of 11 · off script, B returns" in d.text()
         await d.press("B")
         assert d.step == 7 and "B goes back" not in d.text()
 

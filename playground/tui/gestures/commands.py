@@ -70,7 +70,7 @@ class Commands(Part):
             self.play.commands.done = session.state, str(command)
             self.play.sync(first)
             if isinstance(command, c.EditCommand | c.ForgeCommand | c.ReplayCommand):
-                self.play.query_one(Queue).choose(new)
+                self.pane(Queue).choose(new)
         return None
 
     def _run_long(self, command: c.RunCommand) -> None:
@@ -135,7 +135,7 @@ class Commands(Part):
                 self.did(before.step)
                 self.play.sync(before.step)
                 if all(line.startswith("forge ") for line in lines):
-                    self.play.query_one(Queue).choose(before.keys)
+                    self.pane(Queue).choose(before.keys)
             elif state is not before:
                 self.play.sync()
             if refused:

@@ -27,15 +27,15 @@ class FaultGestures(Part):
     def node(self) -> Pid:
         """The node that is meant when none is named: the selected one, or the receiver of the
         highlighted message, or the one that moved last."""
-        nodes = self.play.query_one(Nodes)
-        flight = self.play.query_one(Queue).flight
+        nodes = self.pane(Nodes)
+        flight = self.pane(Queue).flight
         if nodes.has_focus or flight is None:
             last = None if nodes.has_focus else self.play.game.session.last()
             return last.pid if last is not None and last.pid else nodes.pid
         return flight.envelope.dst
 
     def action_ask(self) -> None:
-        nodes = self.play.query_one(Nodes)
+        nodes = self.pane(Nodes)
         self.play.dialogs.form(messages.ask, {"pid": nodes.pid} if nodes.has_focus else {})
 
     def action_fire(self) -> None:
@@ -50,7 +50,7 @@ class FaultGestures(Part):
     def action_corrupt(self) -> None:
         """What a traitor tells whom: the selected node, or the traitors that there are; else who
         has sent the highlighted message."""
-        nodes, flight = self.play.query_one(Nodes), self.play.query_one(Queue).flight
+        nodes, flight = self.pane(Nodes), self.pane(Queue).flight
         session, like = self.play.game.session, flight.envelope if flight else None
         start = nodes.pid if nodes.has_focus or like is None else like.src
         known = session.world.corrupt and not nodes.has_focus

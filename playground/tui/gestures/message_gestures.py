@@ -28,14 +28,14 @@ class MessageGestures(Part):
     """What is done to messages."""
 
     def _flight(self) -> InFlightMessage | None:
-        flight = self.play.query_one(Queue).flight
+        flight = self.pane(Queue).flight
         if flight is None:
             self.play.notice("nothing is in flight")
         return flight
 
     def _to_messages(self, verb: str) -> None:
         """To those that are marked, or else to the highlighted one."""
-        queue = self.play.query_one(Queue)
+        queue = self.pane(Queue)
         if marked := queue.marked():
             queue.unmark()
             self.play.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
@@ -52,24 +52,24 @@ class MessageGestures(Part):
         self._to_messages("duplicate")
 
     def action_hold(self) -> None:
-        queue = self.play.query_one(Queue)
+        queue = self.pane(Queue)
         meant = queue.marked() or ([queue.flight] if queue.flight else [])
         held = bool(meant) and all(flight.held for flight in meant)
         self._to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
         """Take the highlighted message in or out, and go to the next."""
-        queue = self.play.query_one(Queue)
+        queue = self.pane(Queue)
         queue.mark()
         queue.action_move(1)
         self.play.show_effect_anew()
 
     def action_mark_all(self) -> None:
-        self.play.query_one(Queue).mark_all()
+        self.pane(Queue).mark_all()
         self.play.show_effect_anew()
 
     def action_fold(self) -> None:
-        self.sift(fold=not self.play.query_one(Queue).folded)
+        self.sift(fold=not self.pane(Queue).folded)
 
     async def action_filter(self) -> None:
         await self.play.ready_to_type()
@@ -77,14 +77,14 @@ class MessageGestures(Part):
 
     def show_all(self) -> None:
         """No filter, nothing folded, nothing marked."""
-        self.play.query_one(Queue).unmark()
+        self.pane(Queue).unmark()
         for sieve in self.play.query(entry.Sieve):
             sieve.value = ""
         self.sift("", fold=False)
 
     def sift(self, words: str | None = None, fold: bool | None = None) -> None:
         """Show in the queue only what these words fit, and of each kind the oldest alone."""
-        self.play.query_one(Queue).sift(words, fold)
+        self.pane(Queue).sift(words, fold)
         self.play.show_effect_anew()
 
     def action_edit(self) -> None:
@@ -93,7 +93,7 @@ class MessageGestures(Part):
             form(lambda session, v: messages.edit(session, v, flight), look=self._arrivals)
 
     def action_forge(self) -> None:
-        flight, event = self.play.query_one(Queue).flight, self._pointed()
+        flight, event = self.pane(Queue).flight, self._pointed()
         like = event.envelope if event else flight.envelope if flight else None
         form = self.play.dialogs.form
         form(lambda session, v: messages.forge(session, v, like), look=self._arrivals)
@@ -104,7 +104,7 @@ class MessageGestures(Part):
 
     def _pointed(self) -> StepRecord | None:
         """The step that is chosen in the diagram, if that has the keys and a message is told."""
-        diagram = self.play.query_one(SpaceTime)
+        diagram = self.pane(SpaceTime)
         if not (diagram.has_focus and diagram.step):
             return None
         event = diagram.chronicle[diagram.step].event

@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING
 
 from playground.text.commands import GoToCommand
 from playground.text.errors import BadInput
+from playground.text.styled_text import plain
 from playground.tui.gestures.part import Part
-from playground.tui.keys.actions import key_of
 from playground.tui.lazy import later
+from playground.tui.session.divergence import diverged
 from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
@@ -39,12 +40,7 @@ class ScriptGestures(Part):
             self.play.commands.act("step")
             return
         if self.play.story.reveal():
-            self.play.sync(self.play.since)
-            self.play.query_one(Tabs).mark("story")
-            if self.play.story.proof is not None:
-                self.play.query_one(SpaceTime).point(self.play.story.proof)
-                self.play.query_one(Tabs).mark("diagram")
-            self._bring_story()
+            self.show_answer()
             return
         if self.play.game.playback.done == self.play.game.playback.total:
             if self.play.game.place is not None and not self.play.story.passed:
@@ -64,15 +60,27 @@ class ScriptGestures(Part):
         except BadInput as error:
             self._next_failed(first, error.brief)
 
+    def show_answer(self) -> None:
+        """Show the revealed answer, and the step that proves it."""
+        self.play.sync(self.play.since)
+        self.play.query_one(Tabs).mark("story")
+        if self.play.story.proof is not None:
+            self.pane(SpaceTime).point(self.play.story.proof)
+            self.play.query_one(Tabs).mark("diagram")
+        self._bring_story()
+
     def action_return(self) -> None:
         """To the last moment to which the script alone has led."""
         script = self.play.game.playback
         if script is None or not script.total:
             self.play.notice("there is no script")
-        elif script.left is None:
-            self.play.notice("all that was done is the script's", wrong=False)
+        elif script.left is None and not script.passed:
+            self.play.notice("this run already follows the script", wrong=False)
         else:
-            self.play.commands.act(GoToCommand(str(script.left)))
+            step = script.before if script.left is None else script.left
+            self.play.app.clear_notifications()
+            self.play.commands.act(GoToCommand(str(step)))
+            self.play.sync(script.began)
 
     def _bring_story(self) -> None:
         """Into sight, if another pane has the screen: nobody is to answer what they have not
@@ -81,8 +89,8 @@ class ScriptGestures(Part):
             self.play.panes.go_to("story")
 
     def _next_failed(self, first: int, wrong: str) -> None:
-        excuse = self.play.story.excuse(key_of("return"))
-        self.play.notice(f"{excuse}\n{wrong}" if excuse else wrong)
+        left = self.play.game.left is not None
+        self.play.notice(f"{plain(diverged())}\n{wrong}" if left else wrong)
         if self.play.game.session.state.step > first:  # what came before the bad line
             self.play.commands.did(first)
             self.play.sync(first)
@@ -110,8 +118,7 @@ class ScriptGestures(Part):
         self.play.query_one(Tabs).mark("story")
         if self.play.story.open:
             self._bring_story()
-        if failed and (excuse := self.play.story.excuse(key_of("return"))):
-            self.play.notice(f"not all is as the narration says: {excuse}")
+        if self.play.game.left is not None:  # the expectations are about another run
             return
         for e in failed:
             self.play.notice(f"expected {e.what} = {e.expected}, and it is {e.got}")

@@ -173,8 +173,9 @@ class Searching(Part):
         """Has nothing been done since it began, and is nothing being typed?"""
         history = self.play.game.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
-        typing = self.play.has_class("-typing") or self.play.has_class("-sifting")
-        return here and self.play.app.screen is self.play and not typing
+        front = self.play.lecture or self.play
+        typing = front.has_class("-typing") or front.has_class("-sifting")
+        return here and self.play.app.screen is front and not typing
 
     def _show_offer(self, search: BackgroundSearch) -> None:
         self._offer = None

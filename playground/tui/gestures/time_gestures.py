@@ -50,7 +50,7 @@ class TimeGestures(Part):
     def action_changed(self) -> None:
         """What is different between two moments; by default from the one that is highlighted in
         the diagram, or from before the last command, until now."""
-        diagram, step = self.play.query_one(SpaceTime), self.play.game.session.state.step
+        diagram, step = self.pane(SpaceTime), self.play.game.session.state.step
         chosen = diagram.has_focus and diagram.step != step
         since = diagram.step if chosen else self.play.game.began
         self.play.dialogs.form(faults.changed, {"since": str(since)}, self._differences)

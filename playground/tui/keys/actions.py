@@ -233,6 +233,8 @@ COMPARE: tuple[UserAction, ...] = (
     UserAction("script.next", "next", "space,pagedown", "next",
                "The script goes on, in all lanes.", 90),
     UserAction("time.undo", "back", "u,pageup,backspace,ctrl+z", "undo", "Back, in all lanes.", 80),
+    UserAction("script.to_script", "return", "B", "to script",
+               "Back to where you left the script.", yields=True),
     UserAction("script.next_one", "app.following", "N", "next one", "What follows in a course.", 3),
     UserAction("run.step", "step", "s", "step", "One step of the fair schedule in each.", 40),
     UserAction("run.finish", "finish", "F", "finish", "Heal all, and run fairly to the end.", 35),

@@ -96,7 +96,7 @@ def _watched(here: LecturePlace) -> Screen[None]:
         while lanes.done < min(here.step, lanes.total):
             lanes.next()
         asked = story = LaneStory(lanes)
-        watched: Screen[None] = WatchedComparison(lanes, story, None, lambda: None)
+        watched: Screen[None] = WatchedComparison(lanes, story, None, None)
     else:
         playback = Playback(scenario.load(path))
         for _ in playback.play(here.step):

@@ -11,7 +11,6 @@ from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Container, Horizontal
 from textual.message import Message
-from textual.screen import Screen
 from textual.widgets import Input, Static
 
 from playground.session.long_run import LongTask
@@ -28,8 +27,9 @@ from playground.tui.dialogs.pick_screen import HelpScreen
 from playground.tui.gestures.command_line import CommandLine, Completions
 from playground.tui.keys.actions import COMPARE, bindings, key_of
 from playground.tui.lazy import later
+from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.lane_story import LaneStory
-from playground.tui.session.story import asked, bright, failure, next_one, sources
+from playground.tui.session.story import asked, bright, failure, how_to_answer, next_one, sources
 from playground.tui.widgets.bars import Buttons, KeyBar, Title, TwoEnds
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lane import LaneState, LaneView
@@ -67,10 +67,11 @@ TALL, TALLER = 32, 50
 """Rows from which diagrams are shown as well, and get as much room as the nodes."""
 
 
-class Compare(Screen[None]):
+class Compare(QuizScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "compare.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(COMPARE)]
+    story: LaneStory
 
     class Opened(Message):
         """A lane is to be played on by itself."""
@@ -87,8 +88,8 @@ class Compare(Screen[None]):
         super().__init__()
         self.place = place
         self.side_by_side = side_by_side
-        self._questions = LaneStory(side_by_side)
-        self.hues = self._questions.hues
+        self.story = LaneStory(side_by_side)
+        self.hues = self.story.hues
         self.chosen = 0
         self._lanes = [
             LaneView(number, name, session)
@@ -104,12 +105,12 @@ class Compare(Screen[None]):
             yield from self._lanes
         with Horizontal(id="command-row"):
             yield Static(":", id="colon")
-            yield CommandLine(self._possible)
-        yield Completions(self._possible)
+            yield CommandLine(self.possible)
+        yield Completions(self.possible)
         yield KeyBar(COMPARE)
         yield Prose(id="too-small")
 
-    def _possible(self, start: str) -> Iterator[str]:
+    def possible(self, start: str) -> Iterator[str]:
         return self.side_by_side.suggest(start, self._lanes[self.chosen].title)
 
     def on_mount(self) -> None:
@@ -181,15 +182,18 @@ class Compare(Screen[None]):
         story = self.query_one("#story", Prose)
         over = side_by_side.done == side_by_side.total
         hint = next_one(self.following) if over else ""
-        if self._questions.open:
-            hint = f"{key_of('next', COMPARE)} shows the answer"
+        if self.story.open:
+            hint = how_to_answer(self.story, key_of("next", COMPARE))
         story.say(self._story(), about=hint)
         story.entitle(f"narration · {where}", story.more)
         self.query_one("#differences", Prose).say(self._differences())
         self._arrange()
         if self.place is not None:
-            answered = self._questions.answered
+            answered = self.story.answered
             presenter.follow(self.place, side_by_side.path, side_by_side.done, answered)
+
+    def show_answer(self) -> None:
+        self.sync()
 
     def _story(self) -> list[Line]:
         comparison = self.side_by_side.comparison
@@ -198,9 +202,9 @@ class Compare(Screen[None]):
             about.append(line((f"{key_of('next', COMPARE)} ", "key"), "begins."))
             return [*about, *sources(comparison.seeds)]
         row = self.side_by_side.rows[-1]
-        if not self.side_by_side.turns[-1].complete:
-            return [line(("in all lanes: ", "dim"), (visible(row.say), "code"))]
-        told = [*map(bright, paragraphs(row.say)), *asked(self._questions)]
+        if self.story.withheld:
+            return self.story.told()
+        told = [*map(bright, paragraphs(row.say)), *asked(self.story)]
         if self.side_by_side.done == self.side_by_side.total:
             told += [line(("That was the whole script. ", "strong"), "Go on as you like.")]
         done = [each for each in comparison.step[row.number - 1].do if "$" not in each]
@@ -210,7 +214,7 @@ class Compare(Screen[None]):
         if not self.side_by_side.rows:
             return [line(("Nothing has happened yet.", "dim"))]
         row = self.side_by_side.rows[-1]
-        failed = [(name, e) for name, e in row.expectations if not e.ok]
+        failed = [(name, e) for name, e in row.expectations if not e.ok and self.story.left is None]
         lines = [line((f"{visible(name)}: ", "strong"), *failure(e)) for name, e in failed]
         return [*lines, *differences(row)]
 
@@ -247,12 +251,9 @@ class Compare(Screen[None]):
         """What it has come to."""
         row = self.side_by_side.finish(turning)
         if self.side_by_side.turns[-1].complete:
-            self._questions.ask_anew(row.number)
+            self.story.ask_anew(row.number)
         self.sync()
-        if (
-            self.side_by_side.turns[-1].complete
-            and self.side_by_side.done == self.side_by_side.total
-        ):
+        if self.story.left is None and self.side_by_side.done == self.side_by_side.total:
             self._tell_end()
 
     def _tell_end(self) -> None:
@@ -260,7 +261,7 @@ class Compare(Screen[None]):
         for name, e in (each for each in self.side_by_side.end() if not each[1].ok):
             self._warn(f"{name}: expected {e.what} = {e.expected}, and it is {e.got}")
 
-    def _say(self, typed: str) -> str | None:
+    def execute(self, typed: str) -> str | None:
         """A line that was typed; returns what is wrong with it."""
         if typed.strip() == "undo":
             self.action_back()
@@ -284,7 +285,7 @@ class Compare(Screen[None]):
     def action_next(self) -> None:
         """In a course what follows the last step is its next part."""
         side_by_side = self.side_by_side
-        if self._questions.reveal():
+        if self.story.reveal():
             self.sync()
         elif self.place is None or side_by_side.done < side_by_side.total:
             self._act()
@@ -294,6 +295,14 @@ class Compare(Screen[None]):
     def action_back(self) -> None:
         if self.side_by_side.back():
             self.sync()
+
+    def action_return(self) -> None:
+        """Undo everything since the script was left."""
+        if self.story.left is None:
+            self._tell("this run already follows the script")
+        while self.story.left is not None:
+            self.side_by_side.back()
+        self.sync()
 
     def action_step(self) -> None:
         self._act("step")
@@ -340,9 +349,7 @@ class Compare(Screen[None]):
 
     def action_lecture(self) -> None:
         """For an audience; when that is left, everything is as it is there."""
-        lecturing = compare_lecture.CompareLecture(
-            self.side_by_side, self._questions, self.place, self._advance
-        )
+        lecturing = compare_lecture.CompareLecture(self.side_by_side, self.story, self.place, self)
         self.app.push_screen(lecturing, lambda _: self.sync())
 
     def action_command(self) -> None:
@@ -369,7 +376,7 @@ class Compare(Screen[None]):
         command = self.query_one(CommandLine)
         if not event.value.strip():
             command.close()
-        elif wrong := self._say(event.value):
+        elif wrong := self.execute(event.value):
             self._warn(wrong)
         else:
             command.done(event.value)

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import PurePath
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from textual.app import ComposeResult
 
@@ -20,6 +19,9 @@ from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.prose import Prose
 from playground.views.pictures import Drawings, drawings
 
+if TYPE_CHECKING:
+    from playground.tui.screens.compare import Compare
+
 PICTURE = 33
 """Columns in which most pictures can be read."""
 
@@ -33,14 +35,14 @@ class CompareLecture(Presenter):
 
     def __init__(
         self, side_by_side: SideBySide, story: LaneStory, place: CoursePlace | None,
-        advance: Callable[[], str | None],
+        compare: Compare | None,
     ) -> None:  # fmt: skip
         """`advance` takes the next step of the script, and returns what is wrong with it."""
         super().__init__(place)
         self.side_by_side = side_by_side
         self.story = story
         self.hues = story.hues
-        self._advance = advance
+        self._advance = compare._advance if compare else lambda: None
         self._pictured: bool | None = None  # None until the lecturer says so
 
     def compose(self) -> ComposeResult:

@@ -280,16 +280,14 @@ class Lecture(Presenter):
             self._failed(error, first)
             return
         self._show(self.game.since(first))
-        if failed and (excuse := self.story.excuse(key_of("back", LECTURE))):
-            self.warn(f"not all is as the narration says: {excuse}")
+        if self.game.left is not None:
             return
         for e in failed:
             self.warn(f"expected {e.what} = {e.expected}, and it is {e.got}")
 
     def _failed(self, error: BadInput, first: int) -> None:
         self._stop()
-        excuse = self.story.excuse(key_of("back", LECTURE))
-        self.warn(f"{excuse}\n{error.brief}" if excuse else error.brief)
+        self.warn(error.brief)
         self._show(first)  # also what came before a line that could not be done
 
     def _show(self, first: int) -> None:

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from textual import events, on, work
 from textual.app import ComposeResult
 from textual.binding import BindingType
-from textual.screen import Screen
 from textual.widget import AwaitMount
 
 from playground.session.events import StepRecord
@@ -34,6 +33,7 @@ from playground.tui.gestures.view_gestures import ViewGestures
 from playground.tui.keys.actions import PLAY, bindings, key_of, suited
 from playground.tui.lazy import later
 from playground.tui.screens.play_layout import PlayLayout
+from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.judging import Judge
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.story import ScriptStory
@@ -63,18 +63,20 @@ if TYPE_CHECKING:
 
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens import presenter
+    from playground.tui.screens.lecture import Lecture
 else:
     presenter = later("playground.tui.screens.presenter")
     entry = later("playground.tui.gestures.command_line")
 
 
-class Play(Screen[None]):
+class Play(QuizScreen):
     """It shows the present; its parts do what the keys say."""
 
     BLANK = True
     CSS_PATH = "play.tcss"
     AUTO_FOCUS = "#queue"
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(PLAY)]
+    story: ScriptStory
 
     def __init__(self, game: OpenSession) -> None:
         super().__init__()
@@ -83,6 +85,9 @@ class Play(Screen[None]):
         self.story = ScriptStory(game)
         self.since = 0
         """The step since which changes are marked."""
+        self.lecture: Lecture | None = None
+        """While a lecture covers this screen, the gestures act on it and `sync` draws it."""
+        self.script = ScriptGestures(self)
         self.judge = Judge(self, game, self.show_words)
         self.hearing = CommandLog(self)
         self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
@@ -91,7 +96,7 @@ class Play(Screen[None]):
         self.valence, self.steps = Valence(self), StepShow(self, game.session, self.sync)
         self._actors: tuple[Part, ...] = (
             *(self.messages, self.faults, self.times, self.searching, self.auto),
-            *(ScriptGestures(self), ViewGestures(self)),
+            *(self.script, ViewGestures(self)),
         )
         self.panes = PlayLayout(self, self.story, game.session.world.rules.pids)
         self._shown: State | None = None
@@ -192,6 +197,9 @@ class Play(Screen[None]):
         state = session.state if until is None else session.history.at(until)
         first = max(state.step - 1, 0) if since is None else min(since, state.step)
         self.since = first
+        if self.lecture is not None:
+            self.lecture.sync(first, until)
+            return
         before = session.history.at(first)
         diagram = self.query_one(SpaceTime)
         last = diagram.chronicle[state.step].event if state.step else None
@@ -209,6 +217,9 @@ class Play(Screen[None]):
         self._show_last(last, state.step - first)
         if until is None:
             self.judge_soon()
+
+    def show_answer(self) -> None:
+        self.script.show_answer()
 
     def show_title(self) -> None:
         session = self.game.session

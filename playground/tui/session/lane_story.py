@@ -8,7 +8,8 @@ from playground.catalog.comparison import Comparison
 from playground.catalog.scenario import Question
 from playground.side_by_side.compare import SideBySide
 from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line
+from playground.text.styled_text import Line, line, visible
+from playground.tui.session.divergence import CONTRADICTED, diverged
 from playground.tui.session.questions import Questions
 from playground.views.hues import Hues
 
@@ -21,15 +22,35 @@ class LaneStory(Questions):
         for session in side_by_side.sessions.values():
             self.hues.complete(session.protocol)
 
+    @property
+    def left(self) -> int | None:
+        """The number of turns before the first one that was not the script's, if any."""
+        return next((n for n, turn in enumerate(self._lanes.turns) if not turn.complete), None)
+
+    @property
+    def withheld(self) -> Line:
+        if self.left is not None:
+            return diverged()
+        met = all(e.ok for row in self._lanes.rows[-1:] for _, e in row.expectations)
+        return () if met else CONTRADICTED
+
+    def _last_turn(self) -> Line:
+        lanes = self._lanes
+        turn = lanes.turns[-1]
+        commands = lanes.comparison.step[lanes.done - 1].do if turn.complete else []
+        done = " · ".join(commands) or turn.heading
+        return line(("in all lanes: ", "dim"), (visible(done), "code"))
+
     def told(self) -> list[Line]:
         """The narration of the present step alone; before the first one, what it is all about."""
+        if reason := self.withheld:
+            return [self._last_turn(), reason]
         comparison, done = self._lanes.comparison, self._lanes.done
         return paragraphs(comparison.step[done - 1].say if done else comparison.lesson)
 
     def _question(self) -> tuple[Question | None, int]:
-        """None where something else was done since."""
-        done, turns = self._lanes.done, self._lanes.turns
-        if not done or not turns[-1].complete:
+        done = self._lanes.done
+        if not done or self.withheld:
             return None, 0
         return self._lanes.comparison.step[done - 1].ask, done
 

@@ -6,6 +6,7 @@ from abc import ABC, abstractmethod
 from collections import Counter
 
 from playground.catalog.scenario import Question
+from playground.text.styled_text import Line
 
 
 class Questions(ABC):
@@ -13,11 +14,30 @@ class Questions(ABC):
 
     def __init__(self) -> None:
         self._answered: set[int] = set()
+        self._picked: dict[int, int] = {}
         self._votes: dict[int, Counter[int]] = {}
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
         """What the present step of the script asks, if anything, and its number."""
+
+    @property
+    @abstractmethod
+    def withheld(self) -> Line:
+        """Why the script's narration and question are hidden; empty if they still hold."""
+
+    def pick(self, choice: int) -> bool:
+        """Answer the open question with a choice, counted from 1. Return False if there is none."""
+        question, number = self._question()
+        if question is None or self.answered or not 1 <= choice <= len(question.choices):
+            return False
+        self._picked[number] = choice
+        return self.reveal()
+
+    @property
+    def picked(self) -> int | None:
+        """The choice that the user answered with."""
+        return self._picked.get(self._question()[1])
 
     def reveal(self) -> bool:
         """Answer the question that is open; False if there is none."""
@@ -30,6 +50,7 @@ class Questions(ABC):
     def ask_anew(self, number: int) -> None:
         """The step of this number has just been done."""
         self._answered.discard(number)
+        self._picked.pop(number, None)
         self._votes.pop(number, None)
 
     @property

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING
@@ -15,6 +15,7 @@ from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, length, line, prose, visible
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import later
+from playground.tui.session.divergence import Divergence
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
 
@@ -50,7 +51,7 @@ class ScriptStory(Questions):
         super().__init__()
         self._game = game
         self._opened = game.session.state
-        self._failed: dict[int, list[Expectation]] = {}
+        self._divergence = Divergence(game.playback) if game.playback else None
         self.trail: Trail | None = None  # what a search has found
 
     @property
@@ -90,15 +91,19 @@ class ScriptStory(Questions):
             return f"{self.trail.answer.name} · {self.place}"
         playback = self._game.playback
         left = playback is not None and self._game.scripted and playback.left is not None
-        back = f" · left, {key_of('return')} goes back" if left else ""
+        back = f" · off script, {key_of('return')} returns" if left else ""
         return f"narration · {self.place}{back}" if self.place else "narration"
 
     def heard(self, played: Played) -> list[Expectation]:
         """Remember how a step went; returns the expectations that it did not meet."""
-        failed = [e for e in played.expectations if not e.ok]
-        self._failed[played.number] = failed
+        assert self._divergence is not None
+        self._divergence.record(played)
         self.ask_anew(played.number)
-        return failed
+        return [*self._divergence.failed]
+
+    @property
+    def withheld(self) -> Line:
+        return self._divergence.reason if self._divergence else ()
 
     @property
     def proof(self) -> int | None:
@@ -107,23 +112,19 @@ class ScriptStory(Questions):
             return None
         return self._game.playback.proof(self._question()[1])
 
-    def excuse(self, key: str) -> str:
-        """Why the last step of the script may have come to something else than it should, and that
-        `key` goes back; "" if the script had not been left."""
-        left = self._game.left
-        return f"the script was left after step {left}; {key} goes back" if left is not None else ""
-
     def told(self) -> list[Line]:
         """The narration of the present step alone; before the first one, what it is all about."""
         playback = self._game.playback
         assert playback is not None
+        if reason := self.withheld:
+            return [reason]
         if not playback.done:
             return paragraphs(playback.scenario.lesson)
         return paragraphs(playback.scenario.step[playback.done - 1].say)
 
     def _question(self) -> tuple[Question | None, int]:
         playback = self._game.playback
-        if playback is None or not playback.done:
+        if playback is None or not playback.done or self.withheld:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
@@ -134,10 +135,13 @@ class ScriptStory(Questions):
             return lines
         if playback is None:
             return self._protocol
+        if self.withheld and (playback.passed or playback.left is not None):
+            return [*lines, *self._ways_on()]
         done = playback.done
         if not done:
             return [*lines, *sources(playback.scenario.seeds)]
-        lines += [failure(e) for e in self._failed.get(done, [])]
+        if self._divergence and not playback.passed:
+            lines += map(failure, self._divergence.failed)
         did = playback.scenario.step[done - 1].do
         lines += [line((visible(" · ".join(did)), "dim"))] if did else []
         if done == playback.scenario.start and not playback.left:
@@ -145,6 +149,17 @@ class ScriptStory(Questions):
                 line((f"{key_of('undo_all')} ", "key"), ("goes back to what came before", "dim")),
             ]
         return lines
+
+    def _ways_on(self) -> Iterator[Line]:
+        """Yield the keys that continue a run that has left the script."""
+        playback = self._game.playback
+        if playback is None or playback.left is None:
+            return
+        yield line((f"{key_of('run')} ", "key"), ("runs the protocol from here.", "dim"))
+        if self._game.scripted:
+            commands = visible(" · ".join(playback.scenario.step[playback.done].do))
+            tries = "tries the script's next step" + (f": {commands}" if commands else ".")
+            yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
 
     @cached_property
     def _task(self) -> Task | None:
@@ -191,6 +206,8 @@ class ScriptStory(Questions):
         playback = self._game.playback
         if playback is None:
             return []
+        if reason := self.withheld:
+            return [bright(reason)]
         if not playback.done:
             title = line((visible(playback.scenario.title), "strong"))
             return [title, *self.told(), line((f"{key_of('next')} ", "key"), "begins.")]
@@ -203,7 +220,7 @@ class ScriptStory(Questions):
         if solved := self._solved():
             return solved
         if self.open:
-            return f"{key_of('next')} shows the answer"
+            return how_to_answer(self, key_of("next"))
         playback = self._game.playback
         over = playback is not None and 0 < playback.total == playback.done
         return next_one(self._game.following) if over and self.walked is None else ""
@@ -229,14 +246,37 @@ def asked(story: Questions) -> list[Line]:
     question = story.question
     if question is None:
         return []
-    choices = []
-    for choice in question.choices:
-        right = story.answered and choice == question.answer
-        mark = ("  ✓ ", "good") if right else ("  · ", "dim")
-        choices.append(line(mark, (visible(choice), "good" if right else "")))
+    choices = [_choice(story, question, n + 1) for n in range(len(question.choices))]
     beside = line(*chain.from_iterable(choices))
     together = [beside] if length(beside) <= SHORT else choices
-    return [(), line(("? ", "now"), *bright(prose(question.question))), *together]
+    asking = line(("? ", "now"), *bright(prose(question.question)))
+    return [_feedback(story, question), asking, *together]
+
+
+def _choice(story: Questions, question: Question, number: int) -> Line:
+    choice = question.choices[number - 1]
+    if not story.answered:
+        return line("  ", (str(number), "key"), " ", visible(choice))
+    if choice == question.answer:
+        return line((f"  ✓ {visible(choice)}", "good"))
+    if number == story.picked:
+        return line((f"  ✗ {visible(choice)}", "bad"))
+    return line(("  · ", "dim"), visible(choice))
+
+
+def _feedback(story: Questions, question: Question) -> Line:
+    """The result of the user's pick. It takes the blank line above the question: nothing moves."""
+    if story.picked is None:
+        return ()
+    if question.choices[story.picked - 1] == question.answer:
+        return line(("Correct.", "good"))
+    return line(("Incorrect: ✓ marks the answer.", "bad"))
+
+
+def how_to_answer(story: Questions, reveal_key: str) -> str:
+    """Return the keys for the open question."""
+    choices = min(len(story.question.choices), 9) if story.question else 0
+    return f"pick 1-{choices} · {reveal_key} shows the answer"
 
 
 def sources(seeds: Iterable[str]) -> list[Line]:

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from typing import ClassVar
 
 from textual import events
+from textual.message import Message
 
-from playground.text.styled_text import Line, line, plain, wrap
+from playground.text.styled_text import Line, length, line, plain, wrap
 from playground.text.terms import linked, links, term_of
 from playground.tui.widgets.lines import Lines
 
@@ -71,9 +72,17 @@ class StoryPane(Prose):
     RULED: ClassVar[bool] = False
     PROSE: ClassVar[bool] = True
 
+    class Picked(Message):
+        """A choice of the open question was clicked."""
+
+        def __init__(self, number: int) -> None:
+            super().__init__()
+            self.number = number
+
     def __init__(self, title: str) -> None:
         super().__init__(id="story", title=title)
         self._unlinked: Sequence[Line] = ()
+        self._clicked_choice = 0
 
     def say(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
         same, self._unlinked = paragraphs == self._unlinked, paragraphs
@@ -83,7 +92,26 @@ class StoryPane(Prose):
     def terms(self) -> list[str]:
         return links(self._paragraphs)
 
+    def _choice_under(self, mouse: events.MouseEvent) -> int:
+        """Return the number of the choice under the mouse, or 0. Choices are indented lines."""
+        x, y = mouse.offset - self.corner
+        row = y + self.scroll_offset.y
+        if not 0 <= y < self.rows or row >= self.count() or x >= length(self.line(row)):
+            return 0
+        while row >= 0 and plain(cells := self.line(row)).startswith(" "):
+            for at, (text, tag) in reversed([*enumerate(cells)]):
+                if tag == "key" and text.isdecimal() and length(cells[:at]) <= x:
+                    return int(text)
+            row -= 1  # a long choice begins on an earlier line
+        return 0
+
     def on_click(self, event: events.Click) -> None:
+        if event.chain == 1:  # the second click of a double click must not skip the answer
+            self._clicked_choice = self._choice_under(event) if event.button == 1 else 0
+        if self._clicked_choice:
+            event.prevent_default()
+            self.post_message(self.Picked(self._clicked_choice))
+            return
         term = term_of(self.word_under(event))
         if event.chain == 1 and term in self.terms:
             event.prevent_default()

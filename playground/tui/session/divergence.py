@@ -1,0 +1,99 @@
+"""Whether a script's narration still describes the run.
+
+Prose cannot be checked, so it counts as true only in the state that the script itself reaches.
+"""
+
+from __future__ import annotations
+
+from playground.core import World
+from playground.scripts.expectations import Expectation, compare, flat
+from playground.scripts.playback import Playback, Played
+from playground.session.branch import Branch
+from playground.text.errors import BadInput
+from playground.text.styled_text import Line, line
+from playground.tui.keys.actions import key_of
+from playground.values import replace
+
+COMPARED = 500
+"""Runs of more steps are not compared with the script, because the replay would delay a key."""
+
+CONTRADICTED = line(("This run contradicts the script, so its narration is hidden.", "warn"))
+
+
+def diverged() -> Line:
+    """Return the line that replaces the narration after the user has changed the run."""
+    return line(
+        "This run has diverged from the script. ", (key_of("return"), "key"), " returns to it."
+    )
+
+
+class Divergence:
+    """Compares a playback with what its script alone would have done."""
+
+    def __init__(self, playback: Playback) -> None:
+        self._playback = playback
+        self._failed: dict[tuple[Branch, int, int], list[Expectation]] = {}
+        self._replay: Playback | None = None
+        self._replayed: list[World] = []  # after each step of the script
+
+    @property
+    def reason(self) -> Line:
+        """Why the current step's narration may be false; empty if it holds."""
+        playback = self._playback
+        if not playback.total or playback.scenario.challenge is not None:
+            return ()  # a challenge narrates its task, which the user's moves do not change
+        if playback.left is not None:
+            return () if self._matches(playback.left) and not self.failed else diverged()
+        if playback.passed:
+            partly = f"Step {playback.done + 1} of the script is partly undone. "
+            return line(partly, (key_of("next"), "key"), " completes it.")
+        return CONTRADICTED if self.failed else ()
+
+    def record(self, played: Played) -> None:
+        """Keep the results of the step just played, so that they are not computed twice."""
+        self._failed[self._position] = [e for e in played.expectations if not e.ok]
+
+    @property
+    def failed(self) -> list[Expectation]:
+        """The expectations of the current step that the run does not meet."""
+        if self._position not in self._failed:
+            self._failed[self._position] = self._check()
+        return self._failed[self._position]
+
+    @property
+    def _position(self) -> tuple[Branch, int, int]:
+        history = self._playback.session.history
+        return history.branch.owner(history.step), history.step, self._playback.done
+
+    def _check(self) -> list[Expectation]:
+        session, done = self._playback.session, self._playback.done
+        table = self._playback.scenario.step[done - 1].expect if done else {}
+        results = []
+        for what, expected in flat(session, table):
+            try:
+                results += compare(session, done, what, expected)
+            except BadInput as error:  # such as a field of a traitor's strategy
+                results.append(Expectation(done, what, str(expected), error.sentence, False))
+        return [e for e in results if not e.ok]
+
+    def _matches(self, left: int) -> bool:
+        """Is the world the script's own, apart from duplicates in flight?"""
+        playback, session = self._playback, self._playback.session
+        if session.state.step > COMPARED:
+            return False
+        try:
+            scripted = self._scripted() if playback.first > left else session.history.at(left).world
+        except BadInput:
+            return False
+        world = session.world
+        same = replace(scripted, rules=world.rules, network=world.network) == world
+        return same and set(scripted.network) == set(world.network)
+
+    def _scripted(self) -> World:
+        """Replay the script alone up to the current step."""
+        if self._replay is None:
+            self._replay = Playback(self._playback.file)
+        while len(self._replayed) < self._playback.done:
+            self._replay.skip()
+            self._replayed.append(self._replay.session.world)
+        return self._replayed[self._playback.done - 1]

@@ -1,0 +1,112 @@
+"""Students answer a script's questions, and never read narration that the run has made false."""
+
+import pytest
+
+from playground.text.styled_text import plain
+from playground.tui.app import Playground, side_by_side
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.story import ScriptStory
+from tests.tui.driver import DUEL, on_screen, playing, starting
+
+DIVERGED = "This run has diverged from the script. B returns to it."
+
+LESSON = """
+title = "Quiz"
+protocol = "consensus/paxos"
+[[step]]
+say = "p1 prepares."
+do = ["ask p1 Propose value=A"]
+expect = {{ "p1.phase" = "{phase}" }}
+ask = {{ question = "Next?", choices = ["yes", "{long} tail"], answer = "yes" }}
+[[step]]
+say = "The end."
+"""
+
+
+def lesson(home, phase="prepare"):
+    path = home / "quiz.toml"
+    path.write_text(LESSON.format(phase=phase, long="long " * 25))
+    return str(path)
+
+
+def read(story):
+    return "\n".join(map(plain, story.lines()))
+
+
+async def click(d, text, times=1):
+    y, row = next((y, row) for y, row in enumerate(d.text().splitlines()) if text in row)
+    await d.pilot.click(offset=(row.index(text) + 1, y), times=times)
+    await d.pilot.pause()
+
+
+@on_screen
+async def test_a_number_key_answers_once_and_then_selects_panes_again():
+    async with playing(until=3) as d:
+        await d.press("2")
+        assert all(each in d.text() for each in ("Incorrect", "✗ B", "✓ either"))
+        await d.press("3")
+        assert "Incorrect" in d.text() and d.app.focused.id == "diagram"
+        await d.press("U", "space")
+        await click(d, "3 either")
+        assert "Correct." in d.text() and "3 of 11" in d.text()
+
+
+@on_screen
+async def test_a_double_click_on_a_wrapped_choice_answers_and_stays(home):
+    async with playing(lesson(home), (80, 24), until=1) as d:
+        await click(d, "tail", times=2)
+        assert "Incorrect" in d.text() and "1 of 2" in d.text()
+
+
+@on_screen
+async def test_a_comparison_takes_answers_and_hides_its_narration_off_the_script():
+    async with starting(Playground(lanes=side_by_side("cap_tour", 0))) as d:
+        story = d.app.screen.story
+        while not story.open:
+            await d.press("space")
+        question = story.question
+        await d.press(str(question.choices.index(question.answer) + 1))
+        assert "Correct." in d.text()
+        await d.press("F", "space")
+        assert "has diverged" in d.text() and story.question is None
+        await d.press("B")
+        assert "has diverged" not in d.text() and story.question == question
+
+
+@pytest.mark.parametrize("command", ["deliver Accept p1>*", "drop m7", "crash p1"])
+def test_a_fault_hides_this_question_and_later_narration(command):
+    game = OpenSession.open(DUEL, 3)
+    story = ScriptStory(game)
+    game.session.say(command)
+    assert DIVERGED in read(story) and "?" not in read(story) and not story.reveal()
+    game.playback.next()
+    assert [*map(plain, story.told())] == [DIVERGED]
+    game.session.say(f"goto {game.playback.left}")
+    assert story.open and DIVERGED not in read(story)
+
+
+def test_a_detour_that_changes_nothing_keeps_the_narration():
+    game = OpenSession.open(DUEL, 3)
+    story = ScriptStory(game)
+    game.session.say("duplicate m7")
+    game.session.say("drop m7'")
+    assert story.open
+    game.playback.next()
+    assert not story.withheld
+
+
+def test_the_middle_of_a_step_is_not_narrated_by_the_step_before():
+    game = OpenSession.open(DUEL, 4)
+    game.session.say("undo")
+    assert read(ScriptStory(game)) == "Step 4 of the script is partly undone. space completes it."
+
+
+def test_a_failed_expectation_replaces_the_narration(home):
+    text = read(ScriptStory(OpenSession.open(lesson(home, "done"), 1)))
+    assert "expected p1.phase = done" in text and "prepares" not in text and "Next?" not in text
+
+
+def test_a_challenge_keeps_its_task_while_the_student_moves():
+    game = OpenSession.open("new_then_old", 1)
+    game.session.say("step")
+    assert ":ask r1 Read" in read(ScriptStory(game))
