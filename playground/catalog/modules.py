@@ -8,6 +8,7 @@ import importlib.util
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import lru_cache
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from pathlib import Path
@@ -22,6 +23,18 @@ ROOT = Path(__file__).parents[2]
 
 NEEDED = frozenset({"msgspec", "platformdirs", "playground", "rich", "textual", "tomli", "typer"})
 """Packages that no file of a user may replace: parts of them are imported later."""
+
+_refusal: ContextVar[str] = ContextVar("refusal", default="")
+
+
+@contextmanager
+def files_refused(advice: str) -> Iterator[None]:
+    """Allow only installed protocols, also as layers. `advice` ends the error message."""
+    token = _refusal.set(advice)
+    try:
+        yield
+    finally:
+        _refusal.reset(token)
 
 
 def imported(name: str) -> ModuleType:
@@ -76,6 +89,8 @@ def from_file(path: Path, again: bool = True) -> ModuleType:
     """Imported under its plain name: by that its known bugs and the files beside it import it, and
     nodes of its classes are pickled.  What it imports from beside it is imported anew only if any
     of these files has changed; the same holds for the file itself, if not `again`."""
+    if advice := _refusal.get():
+        raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
     if not path.is_file():
         raise BadInput(f"there is no file {path}")
     if path.stem in sys.stdlib_module_names:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from pathlib import Path
+from pathlib import Path, PureWindowsPath
 from typing import Annotated, Any
 
 import msgspec
@@ -120,12 +120,15 @@ class ScenarioFile(Record):
 
     @property
     def solves(self) -> str:
-        """The challenge that whoever plays on here tries to solve, by its name or file; "" if it is
-        none."""
-        if self.scenario.challenge is None:
-            return self.scenario.solves
-        packaged = {path: name for name, path in scenarios.challenges().items()}
-        return packaged.get(self.path) or str(self.path.resolve())
+        """The challenge that a run from here attempts: its installed name or its file name, without
+        the student's folders. "" if there is none."""
+        named = self.scenario.solves
+        if self.scenario.challenge is not None:
+            named = str(self.path.resolve())
+        if not PureWindowsPath(named).anchor:
+            return named
+        installed = {str(path.resolve()): name for name, path in scenarios.installed().items()}
+        return installed.get(named) or PureWindowsPath(named).name
 
 
 def load(path: Path) -> ScenarioFile:

@@ -36,6 +36,11 @@ def challenges() -> dict[str, Path]:
     return _named_by(sorted((ROOT / CHALLENGES).glob("*.toml")))
 
 
+def installed() -> dict[str, Path]:
+    """Return the files that a solution may name: included challenges and other packages' files."""
+    return challenges() | shared()
+
+
 def _named_by(paths: Iterable[Path]) -> dict[str, Path]:
     return {f"{path.parent.name}/{path.stem}": path for path in paths}
 

@@ -1,131 +1,96 @@
-"""playground grade: are these solutions of challenges, and how good are they?"""
+"""playground grade: replay solutions of challenges and report a verdict for each."""
 
 from __future__ import annotations
 
-from pathlib import Path, PureWindowsPath
-from typing import TYPE_CHECKING, Annotated, Literal, NamedTuple
+import os
+import sys
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from playground.catalog import scenarios
 from playground.cli import names
 from playground.cli.listing import JSON
-from playground.cli.out import emit, table
+from playground.cli.out import emit, error, table
+from playground.text.english import quantity
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.session_search.grading import Task
+    from playground.gradebook.rows import Row
 
 Files = Annotated[
-    list[str],
+    list[str] | None,
     typer.Argument(
         metavar="FILE...",
-        help="Saved solutions (.toml). Given a challenge, search for its par instead.",
+        help="Saved solutions: files, folders or patterns. Given a challenge, prove its par.",
         autocompletion=names.file,
     ),
 ]
-Of = Annotated[
+Challenge = Annotated[
     str,
     typer.Option(
-        "--challenge",
         metavar="NAME",
-        help="Judge by this challenge instead of the one named in each file.",
+        help="Judge every file by this challenge, which may load Python. Alone, prove its par.",
         autocompletion=names.challenge,
     ),
 ]
+CSV = Annotated[bool, typer.Option("--csv", help="Print a gradebook as CSV.")]
+Seconds = Annotated[float, typer.Option(min=0.1, metavar="S", help="CPU seconds per file.")]
+Steps = Annotated[int, typer.Option(min=1, metavar="N", help="Steps per solution.")]
+Memory = Annotated[int, typer.Option(min=100, max=10**9, metavar="MB", help="Memory per file.")]
 
 
-class Graded(NamedTuple):
-    """A file and what is to be said of it; `why` is "" if all is well."""
-
-    file: str
-    challenge: str
-    solved: bool
-    moves: int | None
-    par: int | None
-    why: str
-    kind: Literal["solution", "challenge", "unreadable"] = "solution"
-
-    @property
-    def verdict(self) -> str:
-        """A challenge that is handed in as it was handed out must not look like a solution."""
-        if self.kind == "unreadable":
-            return self.kind
-        if self.kind == "challenge":
-            return "par proven" if self.solved else "par not proven"
-        return "solved" if self.solved else "not solved"
-
-
-def command(file: Files, challenge: Of = "", as_json: JSON = False) -> int:
-    """Replay saved solutions of challenges, and judge them.
+def command(
+    file: Files = None,
+    challenge: Challenge = "",
+    as_json: JSON = False,
+    as_csv: CSV = False,
+    time: Seconds = 10,
+    steps: Steps = 5_000,
+    memory: Memory = 500,
+) -> int:
+    """Replay saved solutions of challenges, and judge them. For a class, pass --challenge.
 
     Exits with 0 if all are solved, with 1 if some are not, and with 2 on bad input.
     """
-    if challenge:
-        _task(scenarios.find(challenge))  # a mistake here is not that of any file
-    judge = _graded if len(file) == 1 else _one_of_many
-    found = [judge(name, challenge) for name in file]
-    solved = all(each.solved for each in found)
+    from playground.gradebook import grader, rows
+    from playground.gradebook.submissions import collect, student
+    from playground.gradebook.worker import Limits
+
+    if as_json and as_csv:
+        raise BadInput("--json and --csv exclude each other; choose one")
+    if not (file or challenge):
+        raise BadInput("missing argument 'FILE...'; try playground grade --help")
+    submissions, skipped = collect(file or [], ignore=_is_output)
+    found = grader.grade(submissions, challenge, Limits(time, steps, memory * 1e6))
+    unreadable = any(row.kind == "unreadable" for row in found)
+    if unreadable and len(found) == 1 and all(s.explicit for s in submissions) and not as_csv:
+        error(found[0].why, 2)
+        if not as_json:
+            return 2
+    solved = all(row.solved for row in found)
     if as_json:
-        results = [each._asdict() for each in found]
+        results = [row._asdict() | {"student": student(row.file)} for row in found]
         emit({"verdict": "pass" if solved else "fail", "results": results})
+    elif as_csv:
+        sys.stdout.buffer.write(rows.as_csv(found))
     else:
-        rows = [
-            (g.file, g.challenge, g.verdict, _number(g.moves), _number(g.par), g.why) for g in found
-        ]
-        table(("file", "challenge", "verdict", "moves", "par", ""), rows)
-    return 2 if any(each.kind == "unreadable" for each in found) else int(not solved)
+        table(("file", "challenge", "verdict", "moves", "par", ""), map(_cells, found))
+    if skipped:
+        others = quantity(len(skipped), "other file")
+        error(f"skipped {others} beside solutions, such as {skipped[0]}", 0)
+    return 2 if unreadable else int(not solved)
 
 
-def _number(number: int | None) -> str:
-    return "-" if number is None else str(number)
+def _is_output(path: Path) -> bool:
+    """The shell creates the gradebook before grading starts, perhaps in the graded folder."""
+    with suppress(OSError, ValueError):
+        return os.path.samestat(path.lstat(), os.fstat(sys.stdout.fileno()))
+    return False
 
 
-def _one_of_many(name: str, challenge: str) -> Graded:
-    """One damaged file must not cost a teacher the table of the whole class."""
-    try:
-        return _graded(name, challenge)
-    except BadInput as error:
-        return Graded(name, "", False, None, None, str(error), "unreadable")
-
-
-def _task(path: Path) -> Task:
-    from playground.catalog.scenario import load
-    from playground.session_search.grading import Task
-
-    return Task(load(path))
-
-
-def _named_in(solution: Path, solves: str) -> Path:
-    """The file of a challenge.  A solution from another machine names it by its path there, so it
-    is also looked for in the present folder and beside the solution."""
-    name = PureWindowsPath(solves).name  # which splits at either kind of slash
-    places = (solution.parent / solves, Path(name), solution.parent / name)
-    found = (path for path in places if path.suffix and path.is_file())
-    return next(found, None) or scenarios.find(solves)
-
-
-def _graded(name: str, challenge: str) -> Graded:
-    """Raises BadInput for what is neither a solution nor a challenge."""
-    from playground.catalog.scenario import load
-
-    file = load(scenarios.find(name))
-    if file.scenario.challenge is not None and not challenge:
-        return _proven(name, _task(file.path))
-    if not (challenge or file.solves):
-        raise BadInput(f"{name} does not name a challenge; give one with --challenge")
-    path = scenarios.find(challenge) if challenge else _named_in(file.path, file.solves)
-    grade = _task(path).grade([line for step in file.scenario.step for line in step.do])
-    moves = None if grade.wrong else grade.moves
-    return Graded(name, path.stem, not grade.wrong, moves, grade.par, grade.wrong)
-
-
-def _proven(name: str, task: Task) -> Graded:
-    """A challenge is solved by its search, by its own rules and in as many moves as it says."""
-    grade, par = task.prove(), task.challenge.par
-    if grade is None:
-        moves, why = None, "the search finds no solution"
-    else:
-        moves = grade.moves
-        why = grade.wrong or ("" if moves == par else f"a shortest solution takes {moves} moves")
-    return Graded(name, task.file.path.stem, not why, moves, par, why, "challenge")
+def _cells(row: Row) -> list[str]:
+    challenge = row.challenge if row.kind == "challenge" else row.judged_by
+    cells = (row.file, challenge or None, row.verdict, row.moves, row.par, row.why)
+    return ["-" if cell is None else str(cell) for cell in cells]

@@ -77,7 +77,8 @@ def say(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None
 
 def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     """Columns; as words and blanks, so that it can be read aloud and cut by other programs."""
-    lines = [[shown(cell) for cell in row] for row in (head, *rows)]
+    breaks = str.maketrans({"\n": r"\n", "\t": r"\t"})  # a cell must not fake another row
+    lines = [[shown(cell).translate(breaks) for cell in row] for row in (head, *rows)]
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     for i, row in enumerate(lines):
         cells = (c.ljust(w) for c, w in zip(row, widths, strict=True))

@@ -9,7 +9,10 @@ Forging or copying a message is none, but its arrival is.  A search counts in th
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import sys
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
@@ -18,12 +21,16 @@ from playground.core.step import Step, perform
 from playground.scripts.conditions import read as read_condition
 from playground.scripts.playback import Playback
 from playground.scripts.save import script
+from playground.session.long_run import run_in_parts
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import CrashInStep
 from playground.session_search.counterexample import follow
 from playground.session_search.search_request import BUDGETS, pursue, read, spelled, usual
+from playground.session_search.strategy_lies import count_lies
+from playground.text.commands import RunCommand
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 from playground.values import Map, replace
 
 MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
@@ -43,6 +50,8 @@ BUDGET = {
     "clock": "drifts",
 }
 """The bound of a search that limits a word of the notation."""
+
+ANY_VIOLATION = "a property is violated"
 
 COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
 """Assumptions that a solution may leave, as far as the bounds allow the faults that do so."""
@@ -85,7 +94,7 @@ class Task:
         ends = {
             p.name: "can't be reached" if p.kind == "eventually" else "is violated" for p in found
         }
-        return " or ".join(f"{name} {end}" for name, end in ends.items())
+        return " or ".join(f"{name} {end}" for name, end in ends.items()) or ANY_VIOLATION
 
     @property
     def means(self) -> str:
@@ -95,15 +104,39 @@ class Task:
             known = [name for name in known if name != "recoveries"]
         return ", ".join(f"{name} {spelled(self.limits[name])}" for name in known) or "nothing"
 
-    def grade(self, lines: Sequence[str]) -> Grade:
-        """The run of these lines, from the very beginning."""
-        session = _begun(self.file, script=False)
-        for line in lines:
-            try:
-                session.say(line)
-            except BadInput as error:
-                return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
+    def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
+        """Replay lines from the initial state until they reach the goal; the rest is ignored.
+
+        Raises BadInput if they take more than `max_steps` steps after the challenge's own.
+        """
+        session, last = _begun(self.file, script=False), self.start.step + max_steps
+        try:
+            for line in lines:
+                if self._reaches_goal(session, line, last) or session.state.step > last:
+                    break
+        except BadInput as error:
+            return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
+        if session.state.step > last:
+            raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
         return self.judge(session)
+
+    def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
+        """Execute a line. If it reaches the goal, leave the session at the step that did."""
+        command, checked = parse(line), session.state.step
+        parts: Iterable[object]
+        if isinstance(command, RunCommand):
+            steps = min(command.steps, last + 1 - checked)
+            parts = chain(run_in_parts(session, replace(command, steps=steps)), [None])
+        else:
+            parts = [session.do(command)]
+        for _ in parts:
+            if session.state.step > max(checked, self.start.step):
+                reached = self._first_goal_step(session, max(checked, self.start.step))
+                if reached is not None:
+                    session.history.go(max(reached, self.start.step))
+                    return True
+            checked = session.state.step
+        return self.start.step < checked <= last and self._is_stuck(session)
 
     def judge(self, session: Session) -> Grade:
         """The run that led a session of this challenge to where it is."""
@@ -111,10 +144,13 @@ class Task:
         if session.state.step < first or session.history.at(first).world != self.start.world:
             return Grade(0, par, "it does not begin as the challenge does")
         reached = self._reached(session)
+        if reached is not None and reached <= first:
+            return Grade(0, par, "the goal already holds before the first move", reached=True)
         done = script(session)[first:reached]
         moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
         asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
-        wrong = next(self._overspent(done), "") or next(self._outside(session, reached), "")
+        lies = count_lies(session.history, first, first + len(done))
+        wrong = next(self._overspent(done, lies), "") or next(self._outside(session, reached), "")
         if not all(_is_due(session, step) for step in asked):
             wrong = "nobody may be asked anything else"
         if self._took_too_long(session, reached):
@@ -133,26 +169,32 @@ class Task:
         return self.judge(session)
 
     def _reached(self, session: Session) -> int | None:
-        """The step with which it was solved."""
-        state, what = session.state, self.request.what
-        if self.request.verb == "way":
-            holds = read_condition(session, what).holds
-            return next((each.step for each in self._states(session) if holds(each)), None)
-        names = {self._property(name).name for name in what.split()}
-        if self.request.verb == "reach":
-            return next((s.step for s in self._states(session) if names <= set(s.goals)), None)
-        broken = [each.step for each in state.broken if each.property in names]
-        if broken:
-            return min(broken)
-        goals = {p.name for p in session.properties if p.kind == "eventually"} & names
-        hopeless = goals and session.verdicts()[min(goals)] in ("blocked", "livelock")
-        return state.step if hopeless else None
+        """Return the step that reached the goal, if one did."""
+        reached = self._first_goal_step(session, self.start.step)
+        return session.state.step if reached is None and self._is_stuck(session) else reached
 
-    def _states(self, session: Session) -> Iterator[State]:
-        """From the start of the challenge to the present."""
-        yield self.start
-        for _, result in session.history.walk(self.start.step + 1, session.state.step):
-            yield result.state
+    def _first_goal_step(self, session: Session, since: int) -> int | None:
+        """Check the goals that single states decide. States before `since` are known to fail."""
+        states = _states(session, since)
+        if self.request.verb == "way":
+            holds = read_condition(session, self.request.what).holds
+            return next((state.step for state in states if holds(state)), None)
+        names = self._goal_properties(session)
+        if self.request.verb == "reach":
+            return next((state.step for state in states if names <= set(state.goals)), None)
+        return min((b.step for b in session.state.broken if b.property in names), default=None)
+
+    def _is_stuck(self, session: Session) -> bool:
+        """Check whether a liveness property that is to be broken can no longer be reached."""
+        if self.request.verb != "search":
+            return False
+        liveness = {p.name for p in session.properties if p.kind == "eventually"}
+        names = liveness & self._goal_properties(session)
+        return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
+
+    def _goal_properties(self, session: Session) -> set[str]:
+        named = {self._property(name).name for name in self.request.what.split()}
+        return named or {p.name for p in session.properties if p.kind != "eventually"}
 
     def _took_too_long(self, session: Session, reached: int | None) -> bool:
         """In models with clocks."""
@@ -163,16 +205,19 @@ class Task:
             return False
         return bool(end.now - begun.now > horizon)
 
-    def _overspent(self, lines: Sequence[str]) -> Iterator[str]:
+    def _overspent(self, lines: Sequence[str], lies: int) -> Iterator[str]:
         """The faults that are not allowed, or not so often."""
         faults = [line for line in lines if line.split()[0] not in FREE]
         budgets = [_budget(line) for line in faults]
+        used = Counter(budgets) + Counter(forgeries=lies)
         for line, budget in zip(faults, budgets, strict=True):
             limit = self.limits.get(budget, 0)
             if limit == 0:
                 yield f"not allowed: {line}"
-            elif limit is not None and budgets.count(budget) > limit:
-                yield f"it uses {budgets.count(budget)} {budget}, and the limit is {limit}"
+            elif limit is not None and used[budget] > limit:
+                yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
+        if lies > (limit := self.limits["forgeries"] or 0):
+            yield f"a strategy's lies count as forgeries: it uses {lies}, and the limit is {limit}"
 
     def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
         """What the search for the par never does, such as to end a round before its messages have
@@ -191,6 +236,12 @@ def _begun(file: ScenarioFile, script: bool = True) -> Session:
     for _ in playback.play(None if script else 0):
         pass
     return playback.session
+
+
+def _states(session: Session, since: int) -> Iterator[State]:
+    yield session.history.at(since)
+    for _, result in session.history.walk(since + 1, session.state.step):
+        yield result.state
 
 
 def _budget(line: str) -> str:

@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenarios
-from playground.catalog.scenario import load
+from playground.catalog.scenario import load, parse
 from playground.session_search.grading import Grade, Task
+from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
 
 BEGIN = ["ask p1 Enter", "ask p2 Enter"]
@@ -46,14 +47,8 @@ def test_a_search_solves_each_challenge_in_as_many_moves_as_its_par(cli: Cli) ->
         ([*BEGIN, "ask p2 Leave", *WIN], "nobody may be asked anything else"),
     ],
 )
-def test_a_solution_is_replayed_and_must_keep_to_the_rules(
-    cli: Cli, tmp_path: Path, lines: list[str], why: str
-) -> None:
-    (tmp_path / "mine.toml").write_text(solution(*lines))
-    ran = cli("grade", tmp_path / "mine.toml", "--json")
-    [result] = ran.json["results"]
-    assert result["why"] == why
-    assert (ran.status, result["solved"]) == (int(bool(why)), not why)
+def test_a_solution_is_replayed_and_must_keep_to_the_rules(lines, why):
+    assert Task(load(scenarios.find("one_forged_yes"))).grade(lines).wrong == why
 
 
 def test_what_was_saved_in_no_challenge_needs_its_name(cli: Cli, tmp_path: Path) -> None:
@@ -113,16 +108,49 @@ def test_a_damaged_file_and_an_unsolved_challenge_stand_out_in_the_table_of_a_cl
     assert [ran.out.count(f" {word} ") for word in ("unreadable", "solved", "proven")] == [1, 1, 1]
 
 
-def test_a_teachers_challenge_is_found_by_its_name_and_not_replaced_by_a_students_copy(
-    cli: Cli, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.chdir(tmp_path)
-    task = scenarios.find("one_forged_yes").read_text()
-    Path("ann").mkdir()
-    Path("task.toml").write_text(task.replace("forgeries=1", "forgeries=0"))
-    Path("ann/task.toml").write_text(task)
-    saved = solution(*BEGIN, *WIN).replace('"challenges/one_forged_yes"', r"'C:\ann\task.toml'")
-    Path("ann/mine.toml").write_text(saved)
-    for options in ([], ["--challenge", "task.toml"]):
-        [result] = cli("grade", "ann/mine.toml", "--json", *options).json["results"]
-        assert result["why"].startswith("not allowed: forge")
+@pytest.mark.parametrize("line", ["nonsense", "deliver m99", "undo 3", "run fifo 100000000"])
+def test_lines_after_the_goal_are_not_executed(line):
+    assert graded("one_forged_yes", "; ".join([*WIN, line])) == Grade(3, 3, reached=True)
+
+
+def task(challenge, goal):
+    file = load(scenarios.find(challenge))
+    return Task(parse(file.source.replace(file.scenario.challenge.goal, goal), file.path))
+
+
+@pytest.mark.parametrize(
+    ("budget", "strategy", "why"),
+    [
+        (0, "turncoat", "a strategy's lies count as forgeries: it uses 1, and the limit is 0"),
+        (1, "turncoat", ""),
+        (0, "silent", ""),
+    ],
+)
+def test_the_lies_of_a_strategy_count_as_forgeries(budget, strategy, why):
+    generals = task("silent_lieutenant", f"search IC2 traitors=1 forgeries={budget}")
+    lines = ["ask c Command value=ATTACK", f"corrupt l1 {strategy}", "finish"]
+    assert generals.grade(lines).wrong == why
+
+
+def test_the_true_messages_of_a_strategy_are_free():
+    generals = task("silent_lieutenant", "way l1 decided traitors=1 forgeries=1")
+    assert not generals.grade(["ask c Command value=ATTACK", "corrupt c two_faced", "finish"]).wrong
+
+
+def test_a_goal_that_holds_from_the_start_solves_nothing():
+    grade = task("one_forged_yes", "way p1 up").grade(BEGIN)
+    assert grade.wrong == "the goal already holds before the first move"
+
+
+def test_a_goal_may_be_any_violation():
+    assert not task("one_forged_yes", "search forgeries=1").grade([*BEGIN, *WIN]).wrong
+
+
+def test_a_long_run_counts_up_to_the_goal():
+    chosen = task("nobody_left_to_tell", "reach chosen")
+    opening = chosen.file.scenario.step[0].do
+    grade = chosen.grade([*opening, "run fifo 100000000"])
+    assert not grade.wrong
+    assert chosen.grade([*opening, "run fifo 100000000"], max_steps=grade.moves) == grade
+    with pytest.raises(BadInput, match="over the limit"):
+        chosen.grade([*opening, "run fifo 100000000"], max_steps=grade.moves - 1)

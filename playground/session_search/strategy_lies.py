@@ -1,0 +1,47 @@
+"""Counts the messages that a traitor's strategy sends and its honest code would not have sent.
+
+A strategy may falsify its state now and send it later through an unchanged handler. So an honest
+copy of the node receives the same events from the moment of corruption, and the sends are compared.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from playground.core import CannotStep, Corrupt
+from playground.core.step import perform
+from playground.protocol import Pid, Role
+from playground.protocol.roles import forgotten
+from playground.session.history import History
+from playground.session.transitions import CrashInStep
+from playground.values import Map, replace
+
+
+def count_lies(history: History, first: int, last: int) -> int:
+    """Count the lies in the steps after `first`, by strategies that were chosen in those steps."""
+    honest: dict[Pid, Role] = {}
+    lies: dict[int, int] = {}
+    world = history.at(first).world
+    before = world
+    for step, result in history.walk(first + 1, last):
+        action = result.action
+        if isinstance(history.deed(step), CrashInStep):  # repeats the previous step, cut short
+            lies.pop(step - 1, None)
+        else:
+            before = replace(world, nodes=world.nodes | honest, fuses=Map())
+        world = result.state.world
+        if isinstance(action, Corrupt):
+            if action.strategy is not None:
+                honest.setdefault(action.pid, before.nodes[action.pid])
+        elif honest and action is not None:
+            sent = Counter(envelope for envelope in result.step.sent if envelope.src in honest)
+            try:
+                expected = perform(before, action)
+            except CannotStep:  # the honest code has no such step
+                lies[step] = sent.total()
+                continue
+            lies[step] = (sent - Counter(expected.sent)).total()
+            for pid in honest:
+                node = expected.world.nodes[pid]
+                honest[pid] = forgotten(node) if pid in world.down else node
+    return sum(lies.values())

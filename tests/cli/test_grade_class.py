@@ -1,0 +1,133 @@
+"""Grading a class: submissions are untrusted, and each gets a row."""
+
+import csv
+import io
+import os
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import scenarios
+from playground.catalog.scenario import load
+from playground.gradebook.rows import Row, as_csv
+from playground.gradebook.worker import Limits, Worker
+from playground.text.errors import BadInput
+from tests.cli.test_grade import BEGIN, WIN, solution
+
+TASK = scenarios.find("one_forged_yes").read_text()
+GOOD = solution(*BEGIN, *WIN).replace("challenges/one_forged_yes", "task.toml")
+MARKING = "open('ran', 'w').close()\nfrom protocols.coordination.ricart_agrawala import *\n"
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    write({"task.toml": TASK})
+
+
+def write(files):
+    for name, text in files.items():
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_text(text, encoding="utf-8")
+
+
+def rows(cli, *arguments):
+    results = cli("grade", "--json", *arguments).json["results"]
+    return {Path(row["file"]).as_posix(): row for row in results}
+
+
+def test_a_challenge_that_is_only_found_never_judges(cli):
+    write({"in/task.toml": TASK, "in/s.toml": GOOD})
+    for argument in ("in", "in/*.toml", "in/s.toml"):
+        for row in rows(cli, argument).values():
+            assert not row["solved"] and "--challenge" in row["why"]
+
+
+def test_a_challenge_among_the_arguments_judges_the_solutions_that_name_it(cli):
+    write({"in/task.toml": TASK.replace("forgeries=1", "forgeries=0")})
+    write({"in/s.toml": GOOD.replace('"task.toml"', r"'C:\lab\task.toml'")})
+    found = rows(cli, "in", "task.toml")
+    assert found["task.toml"]["kind"] == "challenge" and found["task.toml"]["solved"]
+    assert found["in/s.toml"]["solved"] and found["in/s.toml"]["judged_by"] == "task.toml"
+    ambiguous = rows(cli, "in/task.toml", "task.toml", "in/s.toml")["in/s.toml"]
+    assert ambiguous["why"].startswith("different challenges are called task.toml")
+
+
+def test_only_the_challenge_option_runs_python(cli):
+    layered = 'title="t"\nprotocol="omega_consensus"\nsetup={omega="mine.py"}\n'
+    write({"mine.py": MARKING, "pickle.py": MARKING, "psutil.py": MARKING, "s.toml": GOOD})
+    write({"task.toml": TASK.replace("coordination/ricart_agrawala", "mine.py")})
+    write({"layered.toml": layered + 'challenge={goal="search",par=1}'})
+    for row in rows(cli, "task.toml", "layered.toml", "s.toml").values():
+        assert "refusing to run the Python file mine.py" in row["why"]
+    assert not Path("ran").exists()
+    assert "par proven" in cli("grade", "--challenge", "task.toml").out
+    assert Path("ran").exists()
+
+
+def test_students_are_found_in_the_downloads_of_learning_platforms(cli):
+    students = {
+        "Étudiant 1": "Étudiant 1_1234_assignsubmission_file_/solution (1).TOML",
+        "student2": "student2_LATE_1234_5678_solution-1.toml.txt",
+        "'003": "Lab 1_003_attempt_2026-03-01-10-00-00_solution.toml",
+        "Student 4": "12-34 - Student 4 - Mar 1, 2026 1000 AM - solution",
+    }
+    clutter = [".DS_Store", "__MACOSX/._s.toml", "Lab 1_003_attempt_2026-03-01-10-00-00.txt"]
+    clutter += ["Étudiant 1_1234_assignsubmission_file_/notes.md"]
+    write({f"lab [1]/{name}": GOOD for name in students.values()})
+    write({f"lab [1]/{name}": "?" for name in clutter})
+    for argument in ("lab [1]", "lab [1]/*"):
+        ran = cli("grade", "--challenge", "task.toml", argument, "--csv")
+        assert ran.status == 0 and ran.out.startswith("\ufeff") and "notes.md" in ran.err
+        book = csv.DictReader(io.StringIO(ran.out))
+        assert {row["student"]: row["solved"] for row in book} == dict.fromkeys(students, "1")
+
+
+def test_every_file_gets_a_row_with_its_reason(cli):
+    reasons = {
+        "": "empty",
+        "%PDF-1.7": "PDF",
+        "#" * 4_000_001: "size limit",
+        "a = " + "[" * 5000: "nested",
+        TASK: "copy of the challenge",
+        solution(*BEGIN, *["duplicate *"] * 40): "100 steps",
+        solution("x" * 9000): "can't be replayed",
+    }
+    write({f"in/{n}.toml": text for n, text in enumerate([*reasons, GOOD])})
+    *bad, good = rows(cli, "--challenge", "task.toml", "in", "--steps", "100").values()
+    assert good["solved"]
+    for row, reason in zip(bad, reasons.values(), strict=True):
+        assert not row["solved"] and reason in row["why"] and len(row["why"]) < 500
+
+
+def test_a_pattern_without_matches_is_an_error(cli):
+    assert "no submissions in none/*.toml" in cli("grade", "none/*.toml").err
+
+
+def test_the_worker_survives_jobs_that_exceed_their_limits():
+    jobs = [
+        (partial(sum, range(10**15)), Limits(0.1, 1, 1e9), "time limit"),
+        (partial(sorted, range(10**7)), Limits(60, 1, 1e8), "memory limit"),
+        (partial(os._exit, 1), Limits(60, 1, 1e9), "ended unexpectedly"),
+        (partial(int, "x"), Limits(60, 1, 1e9), "ValueError"),
+    ]
+    with closing(Worker()) as worker:
+        for job, limits, reason in jobs:
+            with pytest.raises(BadInput, match=reason):
+                worker.run(job, limits)
+        assert worker.run(partial(abs, -1), limits) == 1
+
+
+@pytest.mark.parametrize(
+    "name", ["=1+1.toml", "+a", "-a", "@a", " =a", "007", "1e5", "MAR1", "1-2"]
+)
+def test_names_stay_text_in_a_spreadsheet(name):
+    assert as_csv([Row(name)]).decode().splitlines()[1].startswith(f"'{name},")
+
+
+def test_a_solution_names_its_challenge_without_folders():
+    write({"old.toml": GOOD.replace("task.toml", "/home/student/task.toml")})
+    assert load(Path("task.toml")).solves == load(Path("old.toml")).solves == "task.toml"
+    assert load(scenarios.find("one_forged_yes")).solves == "challenges/one_forged_yes"
