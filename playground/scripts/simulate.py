@@ -15,6 +15,7 @@ from playground.protocol.measures import Number
 from playground.scripts.save import script
 from playground.scripts.spread import spread, spreads
 from playground.session.events import typed
+from playground.session.live import LiveSchedule
 from playground.session.schedule import FairSchedule, Luck, Odds, RandomSchedule, Schedule, Unlucky
 from playground.session.session import Session
 from playground.session.state import BrokenProperty, State, cost
@@ -24,7 +25,7 @@ from playground.text.errors import BadInput, unknown
 from playground.text.native import native
 from playground.text.notation import name_text
 
-Policy = Literal["fifo", "random", "rounds"]
+Policy = Literal["fifo", "live", "random", "rounds"]
 
 STEPS = 200
 """How many steps of a run are left to chance, at most; then it goes on fairly to its end."""
@@ -37,7 +38,8 @@ class Plan:
     asks    lines of the notation without their verb, "p1 Propose value=A"; the protocol's workload
             if there are none
     policy  who moves next: the oldest message, or any; "rounds": all that is in
-            flight arrives once in each round, which is what the oldest first comes to
+            flight arrives once in each round, which is what the oldest first comes to; "live": as
+            a real cluster would run
     """
 
     protocol: ProtocolFile
@@ -160,7 +162,10 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
     try:
         if plan.random:
             session.run(_Enough(session, _schedule(plan, seed)), STEPS)
-        session.do(c.FinishCommand())
+        if plan.policy == "live":
+            session.settle()
+        else:
+            session.do(c.FinishCommand())
     except (BadInput, CannotStep) as error:
         raise BadInput(
             f"the run with seed {seed}, step {session.state.step + 1}: {error}"
@@ -216,6 +221,8 @@ class _Enough:
 def _schedule(plan: Plan, seed: int) -> Schedule:
     if plan.policy == "random":
         return RandomSchedule(seed, plan.odds)
+    if plan.policy == "live":
+        return Unlucky(LiveSchedule(plan.protocol.properties, seed), Luck(seed, plan.odds))
     return Unlucky(FairSchedule(seed), Luck(seed, plan.odds))
 
 

@@ -7,7 +7,7 @@ timer with the earliest nominal deadline fires.  Models with rounds or clocks ke
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from playground.core import Ask, Fire, Tick, World, step
 from playground.protocol import Input, Pid, Property, Timer
@@ -15,18 +15,30 @@ from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 from playground.protocol.roles import taker
 from playground.session.nominal import topic
-from playground.session.schedule import FairSchedule, ripe, when_idle
+from playground.session.schedule import FairSchedule, ripe, when_idle, why_not
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
 BUSY = 16
 """Message delays per node after which traffic that never ends stops postponing timers."""
 
+BACKLOG = 2
+"""Messages per node that arrive from a backlog between two timers."""
+
 
 class LiveSchedule:
-    """Keeps healthy leaders, and replaces those that are missing, crashed or partitioned."""
+    """Keeps healthy leaders, and replaces those that are missing, crashed or partitioned.
 
-    def __init__(self, properties: Iterable[Property], seed: int = 0) -> None:
+    It ends when nothing can happen, or when no message can arrive and `enough` holds.
+    """
+
+    def __init__(
+        self,
+        properties: Iterable[Property],
+        seed: int = 0,
+        enough: Callable[[State], bool] = lambda _: False,
+    ) -> None:
+        self._enough = enough
         self.seed = seed
         self._messages = FairSchedule(seed)
         # Safety that rests on synchrony needs a perfect detector, which never suspects a node that
@@ -37,14 +49,16 @@ class LiveSchedule:
     def next(self, state: State) -> SessionAction | None:
         action = self._messages.pending(state)
         if action is None:
-            return self._report(state) or _when_quiet(state)
+            return self.report(state) or (None if self._enough(state) else _when_quiet(state))
+        if isinstance(action, MessageAction) and _is_backlog(state, action.key):
+            action = _recent(state) or self.report(state) or _between_backlog(state) or action
         if isinstance(action, MessageAction):
             depth, limit = state.flights[action.key].depth, BUSY * len(state.world.nodes)
             if depth and depth % limit == 0:
-                return self._report(state) or _starved(state, depth - limit) or action
+                return self.report(state) or _starved(state, depth - limit) or action
         return action
 
-    def _report(self, state: State) -> Ask | None:
+    def report(self, state: State) -> Ask | None:
         """Return the next oracle report that is news to its node."""
         world = state.world
         situation = world.down, world.cuts, state.reports
@@ -60,6 +74,19 @@ class LiveSchedule:
         return None
 
 
+class Steady:
+    """Tells when a live run has become steady: every timer had its turn and no node changed."""
+
+    def __init__(self) -> None:
+        self._since: State | None = None
+
+    def __call__(self, state: State) -> bool:
+        if self._since is None or self._since.world.nodes != state.world.nodes:
+            self._since = state
+        longest = max((each.duration for each in state.clock.running.values()), default=0)
+        return state.world.time is None and state.clock.now - self._since.clock.now > 2 * longest
+
+
 def _when_quiet(state: State) -> SessionAction | None:
     """Let time pass until something happens."""
     if state.world.rules.model.timing == "async":
@@ -67,6 +94,29 @@ def _when_quiet(state: State) -> SessionAction | None:
     action = when_idle(state)
     over = isinstance(action, Tick) and not state.world.timers
     return None if over and step(state.world, Tick()) == state.world else action
+
+
+def _is_backlog(state: State, key: int) -> bool:
+    """Had this message long been stuck when the last timer fired?  A long partition leaves hundreds
+    of stale retransmissions, and the cluster should not stand still until all have arrived."""
+    world, model = state.world, state.world.rules.model
+    if model.fifo or model.timing != "async" or not world.timers:
+        return False
+    return state.clock.step - state.flights[key].step > BACKLOG * len(world.nodes)
+
+
+def _recent(state: State) -> MessageAction | None:
+    """Deliver the oldest message that was sent since the last timer fired."""
+    for key in range(state.clock.keys, state.keys):
+        if key in state.flights and why_not(state, state.flights[key]) is None:
+            return MessageAction("deliver", key)
+    return None
+
+
+def _between_backlog(state: State) -> Fire | None:
+    """Fire the next timer once the backlog has had its share of the steps since the last one."""
+    share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
+    return _earliest(state, ripe(state)) if share >= BACKLOG * len(state.world.nodes) else None
 
 
 def _starved(state: State, depth: int) -> Fire | None:

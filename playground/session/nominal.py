@@ -36,28 +36,38 @@ class Countdown(Record):
 
 class NominalClock(Record):
     """A clock for worlds without one.  It advances only when a timer fires, so messages are faster
-    than any timeout and only the ratios of durations matter."""
+    than any timeout and only the ratios of durations matter.
+
+    started  timers started so far
+    step     the step at which a timer last fired
+    keys     messages sent before that step
+    hinted   whether a handler has called `restart_timer`
+    """
 
     now: Instant | int = 0
     started: int = 0
     running: PersistentMap[tuple[Pid, Timer], Countdown] = PersistentMap()
+    step: int = 0
+    keys: int = 0
+    hinted: bool = False
 
-    def fired(self, pid: Pid, timer: Timer) -> NominalClock:
+    def fired(self, pid: Pid, timer: Timer, step: int, keys: int) -> NominalClock:
         """Remove a timer that fired.  Time only advances to the earliest deadline, so firing one
         timer early does not make the others overdue."""
         if (pid, timer) not in self.running:
             return self
         now = min(countdown.due for countdown in self.running.values())
-        return NominalClock(now, self.started, self.running.delete((pid, timer)))
+        return replace(self, now=now, running=self.running.delete((pid, timer)), step=step, keys=keys)
 
     def after(self, node_steps: Iterable[NodeStep], depths: Iterable[int]) -> NominalClock:
         """Start, restart and cancel timers as these handlers did."""
-        running, started, depth = self.running, self.started, None
+        running, started, hinted, depth = self.running, self.started, self.hinted, None
         for node_step in node_steps:
             pid = node_step.pid
-            starting = {
-                t: running[pid, t].duration for t in node_step.restarted if (pid, t) in running
-            }
+            starting = {}
+            for timer in node_step.restarted:
+                if (pid, timer) in running:
+                    starting[timer], hinted = running[pid, timer].duration, True
             for effect in node_step.effects:
                 if type(effect) is SetTimer:
                     timer = effect.timer
@@ -71,7 +81,9 @@ class NominalClock(Record):
                 depth = max(depths, default=0) if depth is None else depth
                 countdown = Countdown(self.now + duration, duration, started, depth)
                 running, started = running.set((pid, timer), countdown), started + 1
-        return self if running is self.running else NominalClock(self.now, started, running)
+        if running is self.running:
+            return self
+        return replace(self, started=started, running=running, hinted=hinted)
 
     def without(self, down: frozenset[Pid]) -> NominalClock:
         """Drop the timers of crashed nodes."""

@@ -26,7 +26,7 @@ from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, tell
 from playground.session.history import LAST, History, uninterrupted
-from playground.session.live import LiveSchedule
+from playground.session.live import LiveSchedule, Steady
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
     OUT_OF_ORDER,
@@ -45,6 +45,7 @@ from playground.session.transitions import (
     start,
 )
 from playground.session.verdicts import PATIENCE, FairRun, Slowly, Word, at_once, verdicts
+from playground.session.waiting import why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -195,7 +196,8 @@ class Session:
                 self._on_messages(verb, which)
             case c.StepCommand():
                 if not self.run(self._resumed(FairSchedule(self.seed)), 1):
-                    raise BadInput("nothing can happen now; ask, recover or heal something")
+                    why = why_idle(self.state, self.properties)
+                    raise BadInput(f"nothing can happen now; {why}")
             case c.RunCommand(_, steps):
                 self.run(self.schedule(command), steps)
             case c.FinishCommand():
@@ -362,15 +364,30 @@ class Session:
 
     def _finish(self) -> None:
         """Heal, release what is held, have the oracle tell the truth, and run fairly till every
-        goal is reached, or nothing new happens any more."""
+        goal is reached, or nothing new happens any more.  The live schedule replaces a fair run
+        that only holds one election after another."""
         if self.world.cuts:
             self.history.do(Heal())
         for flight in self.state.in_flight():
             if flight.held:
                 self.history.do(MessageAction("release", flight.key))
         self._believe_the_truth()
-        goals = {p.name for p in self.properties if p.kind == "eventually"}
-        self.run(FairRun(lambda state: goals <= set(state.goals), self.seed), PATIENCE)
+        mark, fair = self.history.mark(), FairRun(self.reached, self.seed)
+        self.run(fair, PATIENCE)
+        if fair.storm:
+            self.history.roll_back(mark)
+            self.settle()
+
+    def settle(self) -> None:
+        """Run the live schedule until every goal is reached, or the nodes no longer change."""
+        steady = Steady()
+        live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
+        self.run(live, PATIENCE)
+        self._led = None  # `run live` must not resume a schedule that stops at the goals
+
+    def reached(self, state: State) -> bool:
+        """Are all goals reached in this state?"""
+        return all(p.name in state.goals for p in self.properties if p.kind == "eventually")
 
     def _believe_the_truth(self) -> None:
         """Again if somebody crashes as it hears it: that changes what is true."""

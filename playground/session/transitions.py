@@ -165,7 +165,7 @@ def _keep_time(before: State, action: Action, step: Step, after: State) -> State
     """Update what the live schedule goes by."""
     clock = before.clock
     if isinstance(action, Fire):
-        clock = clock.fired(action.pid, action.timer)
+        clock = clock.fired(action.pid, action.timer, after.step, before.keys)
     clock = clock.after(step.node_steps, (depth.delays for depth in after.depths.values()))
     if after.world.down is not before.world.down:
         clock = clock.without(after.world.down)

@@ -33,6 +33,9 @@ Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 PATIENCE = 5_000
 """Steps of a fair run that are tried before a goal is called open."""
 
+STORM = 20
+"""Rounds of timers after which a fair run counts as an endless series of needless timeouts."""
+
 MEMORY = 2_000
 """Steps of a run that are looked through for a circle."""
 
@@ -130,11 +133,15 @@ class FairRun:
 
     period  None while it goes on; 0 if nothing could happen any more, else the number of different
             states that the nodes were in, from round to round, while it repeated itself
+    storm   it gave up on a protocol that relies on `restart_timer`, which this schedule ignores:
+            each election adds to the log, so the run would neither end nor repeat itself
     """
 
     def __init__(self, enough: Callable[[State], bool] = lambda _: False, seed: int = 0) -> None:
         self.period: int | None = None
+        self.storm = False
         self._enough = enough
+        self._progress = (0, 0)  # inputs so far, and the last round that brought the end nearer
         self._fair = FairSchedule(seed)
         self._rounds: list[Any] = []
         self._seen: dict[Any, tuple[int, World]] = {}  # in what round
@@ -161,9 +168,13 @@ class FairRun:
         if world is not None and not overtaking(world, state.world):
             self.period = len({nodes for nodes, *_ in self._rounds[first:]})
             return True
+        if world is not None or state.asks != self._progress[0]:
+            self._progress = state.asks, len(self._rounds)
         self._seen[form] = len(self._rounds), state.world
         self._rounds.append(form)
-        return False
+        hinted = state.clock.hinted and state.world.time is None
+        self.storm = hinted and len(self._rounds) - self._progress[1] > STORM
+        return self.storm
 
 
 class Future(NamedTuple):

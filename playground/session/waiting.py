@@ -1,0 +1,82 @@
+"""Why nothing can happen in a run, and what the user can do about it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from typing import Literal
+
+from playground.protocol import Input, Property
+from playground.protocol.detector import Oracle
+from playground.protocol.roles import stack
+from playground.session.live import LiveSchedule
+from playground.session.state import InFlightMessage, State
+from playground.values import naturally
+
+Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
+"""The command that helps."""
+
+NAMED = 3
+"""Names in a list before the rest is counted."""
+
+
+def why_idle(
+    state: State, properties: Iterable[Property], key: Callable[[Remedy], str] = str
+) -> str:
+    """Say what the nodes are waiting for.  A screen passes `key` to name keys, not commands."""
+    reasons = list(_obstacles(state, properties))[:2] or [_unobstructed(state)]
+    return "; ".join(text.replace("`?`", f"`{key(remedy)}`") for text, remedy in reasons)
+
+
+def _obstacles(state: State, properties: Iterable[Property]) -> Iterator[tuple[str, Remedy]]:
+    world, flights = state.world, state.in_flight()
+    if LiveSchedule(properties).report(state):
+        yield "the nodes are waiting for their failure detector: `?` lets it report", "run live 100"
+    if held := [f for f in flights if f.held]:
+        yield f"{_waiting(held)}, which is held: `?` releases it", "release"
+    flights = [f for f in flights if f.envelope.dst not in world.down]
+    if cut := [f for f in flights if (f.envelope.src, f.envelope.dst) in world.cuts]:
+        yield f"{_waiting(cut)} across the partition: `?` heals it", "heal"
+    if flights and not (held or cut or world.down):
+        yield f"{_waiting(flights)}, but the links ahead are full: `?` drops a message", "drop"
+
+
+def _unobstructed(state: State) -> tuple[str, Remedy]:
+    """Explain a run in which no message is kept from a running node."""
+    world = state.world
+    clients = {r.pid for r in state.requests if r.pending} - world.down
+    inputs = _inputs(state)
+    unanswered = f"{_subject(clients)} waiting for a result" if clients else "the nodes are idle"
+    if world.down and (clients or not inputs):
+        return f"{unanswered}, and {_subject(world.down)} down: `?` recovers a node", "recover"
+    if not inputs:
+        return "the run is over: `?` takes a step back", "undo"
+    if clients:
+        return f"{unanswered}, and nothing will be resent: `?` gives a node another input", "ask"
+    return f"the nodes are waiting for a request ({_list(inputs)}): `?` submits one", "ask"
+
+
+def _inputs(state: State) -> set[str]:
+    """Name the requests that the running nodes take, in the highest layer that takes any."""
+    names: set[str] = set()
+    for pid in state.world.nodes.keys() - state.world.down:
+        for _, part in stack(state.world.nodes[pid]):
+            kinds = [k for k in part.handlers if issubclass(k, Input) and not issubclass(k, Oracle)]
+            if kinds:
+                names.update(kind.__name__ for kind in kinds)
+                break
+    return names
+
+
+def _waiting(flights: list[InFlightMessage]) -> str:
+    kinds = _list({type(f.envelope.message).__name__ for f in flights})
+    return f"{_subject({f.envelope.dst for f in flights})} waiting for {kinds}"
+
+
+def _subject(pids: set[str] | frozenset[str]) -> str:
+    return f"{_list(pids)} {'is' if len(pids) == 1 else 'are'}"
+
+
+def _list(names: Iterable[str]) -> str:
+    ordered = naturally(names)
+    more = f" and {len(ordered) - NAMED} more" if len(ordered) > NAMED else ""
+    return ", ".join(ordered[:NAMED]) + more
