@@ -25,13 +25,14 @@ from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
-from playground.protocol.replies import answers
+from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
 
 Payload = Any
 """Whatever the layer above wants to tell all."""
 
 
+@carries("m")
 class Broadcast(Input):
     """Tell everybody."""
 

@@ -29,7 +29,7 @@ from playground.protocol.properties import (
     always,
     eventually,
 )
-from playground.protocol.replies import answers
+from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
 
 Slot = int
@@ -37,6 +37,7 @@ Command = Any
 """Whatever the layer above wants to have ordered; None is a no-op, which does nothing."""
 
 
+@carries("command")
 class Submit(Input):
     """Write this to the log, in some slot."""
 
@@ -153,9 +154,7 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
     return grid("slot", entries, map(str, slots), cells)
 
 
-def progress(
-    *roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None = None
-) -> Property:
+def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None = None) -> Property:
     """The goal that a command is committed, and that all running nodes of these roles have output
     every commit.  Outputs don't show what a node has forgotten or is still working on, so
     `caught_up(node, slot)` says whether it holds the log up to that slot and no open command."""

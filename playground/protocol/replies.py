@@ -71,6 +71,18 @@ def one_at_a_time(request: In) -> In:
     return request
 
 
+def carries(field: str) -> Callable[[In], In]:
+    """Declare that a request is lost once no node or message holds the value of this field."""
+
+    def declare(request: In) -> In:
+        if field not in request.names():
+            raise TypeError(f"@carries: {request.__name__} has no field {field!r}")
+        _mark(request, "__payload__", field)
+        return request
+
+    return declare
+
+
 def _mark(kind: type, name: str, value: Any) -> None:
     """Dunder names cannot collide with the fields of an event."""
     setattr(kind, name, value)
@@ -78,6 +90,10 @@ def _mark(kind: type, name: str, value: Any) -> None:
 
 def reply_rule(output: Output) -> ReplyRule | None:
     return getattr(output, "__reply_rule__", None)
+
+
+def payload_field(request: Input) -> str:
+    return getattr(request, "__payload__", "")
 
 
 def expects_reply(request: Input) -> bool:

@@ -1,0 +1,115 @@
+"""Cut links as a reader thinks of them: the sides of a partition, and single links."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
+
+from playground.core import World
+from playground.core.assumptions import counted
+from playground.core.network import Link
+from playground.protocol import Pid
+from playground.values import Map, Record
+
+CUT_OFF, LINK_CUT = "cut off", "link cut"
+
+
+class Partition(Record):
+    """The connectivity of a cluster.
+
+    sides    groups with no link between them; a single group if there is no partition
+    bridges  nodes that still reach every side
+    links    the other cuts: "p1>p2" in one direction, "p1<>p2" in both
+    labels   a word or two for each node that is affected
+    """
+
+    sides: tuple[tuple[Pid, ...], ...]
+    bridges: tuple[Pid, ...] = ()
+    links: tuple[str, ...] = ()
+    labels: Map[Pid, str] = Map()
+
+    @property
+    def split(self) -> bool:
+        return len(self.sides) > 1
+
+    def name_of(self, side: Sequence[Pid]) -> str:
+        """Return "cut off" or "side 2", or "" for the side with the most servers."""
+        label = self.labels.get(side[0], "")
+        return "" if label == LINK_CUT else label
+
+
+def partition_of(world: World) -> Partition:
+    if not world.cuts:
+        return Partition((world.rules.pids,))
+    return _partition(world.rules.pids, world.cuts, frozenset(counted(world)))
+
+
+@lru_cache(maxsize=16)
+def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]) -> Partition:
+    def size(nodes: Sequence[Pid]) -> int:
+        return len(servers.intersection(nodes))
+
+    mutual = {(src, dst) for src, dst in cuts if (dst, src) in cuts}
+    ends = {src for src, _ in mutual}
+    sides = tuple(_components([pid for pid in pids if pid in ends], mutual))
+    bridges = tuple(pid for pid in pids if pid not in ends)
+    # A cut between a few nodes of a well-connected cluster does not split it.
+    if len(sides) < 2 or len(bridges) >= max(map(len, sides)):
+        sides, bridges = (pids,), ()
+    side_of = {pid: number for number, side in enumerate(sides, 1) for pid in side}
+    rest = {(a, b) for a, b in cuts if (a, b) not in mutual or side_of[a] == side_of[b]}
+    labels = {pid: LINK_CUT for link in rest for pid in link}
+    most = max(map(size, sides))
+    tie = sum(size(side) == most for side in sides) > 1
+    for number, side in enumerate(sides, 1):
+        if tie or size(side) < most:
+            labels |= dict.fromkeys(side, f"side {number}" if size(side) == most else CUT_OFF)
+    return Partition(sides, bridges, tuple(_links(pids, rest)), Map(labels))
+
+
+def _components(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[tuple[Pid, ...]]:
+    while pids:
+        reached, frontier = {pids[0]}, [pids[0]]
+        while frontier:
+            here = frontier.pop()
+            near = [pid for pid in pids if pid not in reached and (here, pid) not in cuts]
+            reached.update(near)
+            frontier += near
+        yield tuple(pid for pid in pids if pid in reached)
+        pids = [pid for pid in pids if pid not in reached]
+
+
+def _links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
+    for index, src in enumerate(pids):
+        if both := [dst for dst in pids[index:] if {(src, dst), (dst, src)} <= cuts]:
+            yield f"{src}<>{node_list(both)}"
+        if one_way := [dst for dst in pids if (src, dst) in cuts and (dst, src) not in cuts]:
+            yield f"{src}>{node_list(one_way)}"
+
+
+def node_list(pids: Iterable[Pid]) -> str:
+    """Join node names, with a range for four or more in a row: "c1,p2-p5"."""
+    runs: list[list[Pid]] = []
+    successor = None
+    for pid in pids:
+        if pid != successor:
+            runs.append([])
+        runs[-1].append(pid)
+        numbered = re.fullmatch(r"(.*?)(\d+)", pid)
+        successor = f"{numbered[1]}{int(numbered[2]) + 1}" if numbered else None
+    return ",".join(f"{run[0]}-{run[-1]}" if len(run) > 3 else ",".join(run) for run in runs)
+
+
+def fault_summaries(world: World) -> tuple[str, str]:
+    """Describe the present partition and crashes for a title bar, by name and in brief."""
+    partition = partition_of(world)
+    faults = []
+    if partition.split:
+        faults.append((f"partition {' | '.join(map(node_list, partition.sides))}", "partition"))
+    if partition.links:
+        faults.append((f"cut {' '.join(partition.links)}", "links cut"))
+    if world.down:
+        names = node_list(pid for pid in world.rules.pids if pid in world.down)
+        faults.append((f"{names} down", f"{len(world.down)} down"))
+    return " · ".join(full for full, _ in faults), " · ".join(brief for _, brief in faults)

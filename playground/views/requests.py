@@ -1,0 +1,138 @@
+"""What became of each client request, a line for each."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from playground.protocol import Output, Pid, Role
+from playground.protocol.labels import describe
+from playground.protocol.replies import expects_reply, payload_field, reply_rule
+from playground.protocol.roles import variables
+from playground.session.requests import ClientRequest
+from playground.session.schedule import why_not
+from playground.session.state import State
+from playground.text.elision import elide, elide_line
+from playground.text.notation import snake
+from playground.text.styled_text import Line, line, pad, visible, width
+from playground.values import naturally, parts_of
+from playground.views.partitions import CUT_OFF, node_list, partition_of
+from playground.views.view import refuses, say
+
+SEARCHED = 500
+"""The most messages in flight that are searched for a command before it is called lost."""
+
+
+class Outcome(NamedTuple):
+    sign: str
+    text: str
+    tag: str
+
+
+def outcome(request: ClientRequest, state: State) -> Outcome:
+    pid = request.pid
+    if request.reply is not None:
+        rule = reply_rule(request.reply)
+        if rule.refusal if rule else refuses(request.reply):
+            return Outcome("✗", _replies(request), "bad")
+        return Outcome("✓", _replies(request), "good")
+    if not expects_reply(request.input):
+        return Outcome("·", "no reply expected", "dim")
+    if request.abandoned:
+        why = f"{pid} crashed" if request.crashed else f"{pid} started another request"
+        return Outcome("?", f"outcome unknown: {why}", "warn")
+    field = payload_field(request.input)
+    if field and (stuck := _stuck(getattr(request.input, field), state)):
+        return stuck
+    if request.crashed and not field:
+        return Outcome("?", f"no reply: {pid} crashed", "warn")
+    why = _unreachable(state).get(pid)
+    return Outcome("…", f"pending: {pid} is {why}" if why else "pending", "warn")
+
+
+def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line]]:
+    """List up to `rows` requests with their nodes, preferring the newest and the unanswered."""
+    requests = state.requests
+    newest = len(requests) - 1
+    ranked = sorted(range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i))
+    shown = [requests[index] for index in sorted(ranked[::-1][:rows])]
+    names = [elide(f"{request.pid} {say(request.input)}", columns // 2) for request in shown]
+    widest = max(map(width, names), default=0)
+    lines = []
+    for request, name in zip(shown, names, strict=True):
+        sign, text, tag = outcome(request, state)
+        cells = line((f"{sign} ", tag), pad(name, widest + 2), (text, tag))
+        lines.append((request.pid, elide_line(cells, columns)))
+    return lines
+
+
+@lru_cache(maxsize=128)
+def _replies(request: ClientRequest) -> str:
+    """Name the nodes behind each reply, where several nodes may reply."""
+    nodes: dict[Output, list[Pid]] = {}
+    for pid in naturally(request.replies):
+        nodes.setdefault(request.replies[pid], []).append(pid)
+    return " · ".join(_reply(output, pids) for output, pids in nodes.items())
+
+
+def _reply(output: Output, pids: list[Pid]) -> str:
+    rule = reply_rule(output)
+    if rule and rule.text:
+        values = zip(output.names(), output, strict=True)
+        labels = {name: "(no value)" if v is None else describe(v) for name, v in values}
+        text = visible(rule.text.format_map(labels))
+    else:
+        name = type(output).__name__
+        text = snake(name).replace("_", " ") + say(output).removeprefix(name)
+    return f"{text} at {node_list(pids)}" if rule and rule.anywhere else text
+
+
+def _unreachable(state: State) -> dict[Pid, str]:
+    labels = partition_of(state.world).labels
+    isolated = {pid: label for pid, label in labels.items() if label == CUT_OFF}
+    return isolated | dict.fromkeys(state.world.down, "down")
+
+
+def _stuck(payload: Any, state: State) -> Outcome | None:
+    """Say where a command is if it cannot spread from there, or that it is nowhere any more."""
+    world, unreachable = state.world, _unreachable(state)
+    holders = []
+    for pid in world.rules.pids:
+        if _holds(world.nodes[pid], payload):
+            if pid not in unreachable:
+                return None
+            holders.append(pid)
+    if holders:
+        why = " or ".join(sorted({unreachable[pid] for pid in holders}))
+        return Outcome("…", f"pending: only at {node_list(holders)} ({why})", "warn")
+    if len(state.flights) > SEARCHED or any(_contains(t, payload) for _, t in world.timers):
+        return None
+    carriers = [f for f in state.in_flight() if _contains(f.envelope.message, payload)]
+    if not carriers:
+        return Outcome("✗", "lost: no node or message holds it", "bad")
+    reasons = [why_not(state, flight) for flight in carriers]
+    if not all(reasons):
+        return None
+    return Outcome("…", f"pending: stuck in {carriers[0].name}, {reasons[0]}", "warn")
+
+
+def _holds(node: Role, payload: Any) -> bool:
+    return any(_contains(value, payload) for _, value, _ in variables(node))
+
+
+@lru_cache(maxsize=1024)
+def _contains(value: Any, payload: Any) -> bool:
+    """Cached, because most steps leave a log as it is."""
+    stack = [value]
+    while stack:
+        part = stack.pop()
+        if part == payload:
+            return True
+        if isinstance(part, Mapping):
+            stack += part.items()
+        elif isinstance(part, tuple | frozenset):
+            stack += part
+        elif fields := parts_of(part):
+            stack += fields.values()
+    return False
