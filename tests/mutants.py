@@ -78,6 +78,8 @@ def mutants(source: str) -> list[Mutant]:
     """Every change that the protocol itself may undergo, and none of its properties."""
     tree = ast.parse(source)
     classes = [top for top in tree.body if isinstance(top, ast.ClassDef)]
+    for top in classes:  # display declarations cannot affect a run
+        top.body = [part for part in top.body if getattr(part, "name", "") != "__pane__"]
     used = {node.id for top in classes for node in ast.walk(top) if isinstance(node, ast.Name)}
     helpers = [top for top in tree.body if isinstance(top, ast.FunctionDef) and top.name in used]
     nodes = [node for top in classes + helpers for node in ast.walk(top)]

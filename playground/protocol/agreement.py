@@ -14,6 +14,7 @@ from typing import Any
 
 from playground.protocol.byzantine import ATTACK, RETREAT, Value
 from playground.protocol.consensus import Decided
+from playground.protocol.display import as_list, label_as
 from playground.protocol.events import Decision, Pid
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.observations import outputs
@@ -27,6 +28,9 @@ class Learned(Decision):
     """What each general proposes, as far as one can know."""
 
     values: Map[Pid, Value]
+
+
+label_as(Learned, lambda learned: str(as_list(learned.values.values())))
 
 
 def order(value: str) -> Value:

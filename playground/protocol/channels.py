@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from playground.protocol.display import label_as
 from playground.protocol.events import Effect, Input, Message, Output, Path, Pid, Request, Send
 from playground.protocol.records import Record
 from playground.protocol.replies import answers
@@ -33,6 +34,11 @@ class Parcel(Record):
 
     path: Path
     message: Message
+
+
+label_as(Transmit, "{body} · to {to}")
+label_as(Arrived, "{body} · from {src}")
+label_as(Parcel, "{message}")
 
 
 def said(effect: Effect) -> Any:

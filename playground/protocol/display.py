@@ -23,6 +23,7 @@ from playground.protocol.labels import SEPARATOR
 from playground.protocol.labels import Listing as Listing
 from playground.protocol.labels import as_list as as_list
 from playground.protocol.labels import as_log as as_log
+from playground.protocol.labels import as_pairs as as_pairs
 from playground.protocol.labels import describe as describe
 from playground.protocol.labels import label_as as label_as
 from playground.protocol.roles import Role, awake
@@ -51,17 +52,35 @@ class Pane:
         pane.rows = self.rows | rows
         return pane
 
+    def only(self, *names: str) -> Pane:
+        """A copy with just these rows, in this order."""
+        return Pane(self.status, leads=self.leads).plus(**{name: self.rows[name] for name in names})
+
 
 class OnDisk(Record):
-    """Gives the disk mark to a row that is not named after a stable field."""
+    """Gives the disk mark to a row that is not named after a stable field.
+
+    If `field` names the row's source, a subclass that makes that field volatile loses the mark.
+    """
 
     value: Any
+    field: str = ""
+
+
+label_as(OnDisk, "{value}")
 
 
 def tally(votes: Sized | int, needed: int) -> str:
     """Progress towards a quorum: "2/3", or "3/3 ✓" once it is reached."""
     count = votes if isinstance(votes, int) else len(votes)
     return f"{count}/{needed}{' ✓' * (count >= needed)}"
+
+
+def until(expiry: Instant | None, now: Instant) -> str:
+    """The state of a lease: "until 12", "expired 12", or "" if there is none."""
+    if expiry is None:
+        return ""
+    return f"{'until' if now < expiry else 'expired'} {describe(expiry)}"
 
 
 def subscript(number: int) -> str:
@@ -118,7 +137,8 @@ def _default_pane(role: Role, clock: Instant | None) -> Pane:
 
 
 def _with_disk_marks(role: Role, pane: Pane) -> Pane:
-    for name in role.stable_fields.intersection(pane.rows):
-        if not isinstance(pane.rows[name], OnDisk):
-            pane.rows[name] = OnDisk(pane.rows[name])
+    for name, value in pane.rows.items():
+        row = value if isinstance(value, OnDisk) else OnDisk(value, name)
+        stable = not row.field or row.field in role.stable_fields
+        pane.rows[name] = OnDisk(row.value) if stable else row.value
     return pane

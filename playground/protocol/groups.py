@@ -18,6 +18,7 @@ from itertools import combinations, pairwise
 from typing import NamedTuple
 
 from playground.protocol.broadcast import CRASH_STOP, Copy, Delivered
+from playground.protocol.display import label_as
 from playground.protocol.events import Decision, Input, Output, Pid
 from playground.protocol.observations import traces
 from playground.protocol.pictures import Table, grid, of_nodes, picture
@@ -42,6 +43,9 @@ class Installed(Decision):
 
     vid: Vid
     members: tuple[Pid, ...]
+
+
+label_as(Installed, "v{vid} · {members}")
 
 
 @answers(Leave, text="left the group")

@@ -71,7 +71,7 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
                 raise TypeError(f"{kind.__name__} has no field {field!r}; {choices}")
     elif not callable(label):
         raise TypeError(f"the label of {kind.__name__} must be a template or a function")
-    kind.__label__ = label  # type: ignore[attr-defined]
+    kind.__label__ = names, label  # type: ignore[attr-defined]
 
 
 class _Templates(Formatter):
@@ -84,7 +84,9 @@ _TEMPLATES = _Templates()
 
 def declared_label(value: Any) -> str | None:
     """The label declared for the value's class, if any.  Raises what the declaration raises."""
-    label = getattr(type(value), "__label__", None)
+    names, label = getattr(type(value), "__label__", (None, None))
+    if names != names_of(type(value)):  # an inherited label would hide the subclass's own fields
+        return None
     if isinstance(label, str):
         return _TEMPLATES.vformat(label, (), parts_of(value) or {})
     return None if label is None else str(label(value))
@@ -105,6 +107,11 @@ def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Lis
     """Entries of which the first stay visible: "A B C +6".  `show` formats one entry."""
     every = tuple(naturally(entries) if isinstance(entries, frozenset | set) else entries)
     return _listing(map(show or _entry, every[:MAX_ITEMS]), len(every), keep_end=False)
+
+
+def as_pairs(entries: Mapping[Any, T], show: Callable[[T], str] | None = None) -> Listing:
+    """A map whose first entries stay visible: "x:A y:B +2".  `show` formats one value."""
+    return as_list(entries, lambda key: f"{_entry(key)}:{(show or _entry)(entries[key])}")
 
 
 def _entry(value: Any) -> str:

@@ -27,6 +27,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from playground.protocol.display import Pane, as_pairs, describe, pane_of
 from playground.protocol.events import Input, Pid
 from playground.protocol.fields import layers
 from playground.protocol.nodes import Layers
@@ -43,6 +44,13 @@ class Host(Role):
 
     cell: Role
     registers: Map[Pid, Role] = layers(lambda self, owner: at(self.cell, self.pid))
+
+    def __pane__(self) -> Pane:
+        """Each register is represented by the first row of its own pane."""
+        panes = {owner: pane_of(register) for owner, register in self.registers.items()}
+        return Pane(
+            registers=as_pairs(panes, lambda pane: describe(next(iter(pane.rows.values()), None)))
+        )
 
 
 class MemoryHost(Memory, Host):

@@ -24,6 +24,7 @@ from typing import Any
 from playground.histories import causality, history, orders, registers
 from playground.histories.history import History, Judgement
 from playground.histories.objects import Register
+from playground.protocol.display import label_as
 from playground.protocol.events import Crashed, Decision, Event, Input, Pid
 from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, Trace
@@ -53,6 +54,9 @@ class Put(Write):
     """Write, to the register under this key."""
 
     key: Key
+
+
+label_as(Put, "{key}:{value}")
 
 
 class Get(Read):

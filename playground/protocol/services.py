@@ -25,6 +25,7 @@ from playground.histories.errors import BadHistory
 from playground.histories.history import UNKNOWN, History
 from playground.histories.linear import linearizable as judged
 from playground.histories.objects import CasRegister, OwnedMutex, Sequential
+from playground.protocol.display import describe, label_as
 from playground.protocol.events import Decision, Event, Input, Output, Pid
 from playground.protocol.history_picture import over_time
 from playground.protocol.observations import Told, outputs, trace
@@ -58,6 +59,10 @@ class Executed(Output):
     slot: int
     client: Pid
     number: int
+
+
+label_as(Call, lambda call: call.f if call.value is None else f"{call.f} {describe(call.value)}")
+label_as(Executed, "#{slot} · request {number} of {client}")
 
 
 # ---- the objects
