@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import inspect
-import re
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields, replace
@@ -14,6 +13,7 @@ from typing import Any, TypeVar, get_type_hints
 from warnings import warn_explicit
 
 from playground.catalog import comparisons, courses, scenarios
+from playground.catalog.arguments import setup_argument
 from playground.catalog.modules import calling, from_file, from_package, imported, sibling
 from playground.catalog.protocol_index import first_line as first_line
 from playground.catalog.protocol_index import names as names
@@ -42,18 +42,13 @@ from playground.protocol.setups import Below, assumed, with_layers
 from playground.protocol.showpieces import Showpiece
 from playground.text.errors import BadInput, nearest, unknown, unlisted
 from playground.text.notation import (
-    Misfit,
     classes_in,
     fields_of,
     has_fields,
     snake,
     types_in,
-    value,
 )
-from playground.values import Record, quoted, text
-
-LARGEST = 1000
-"""No size may be larger: nobody could look at so many nodes, nor wait for them."""
+from playground.values import Record
 
 E = TypeVar("E", bound=Event)
 
@@ -381,26 +376,6 @@ def _wronged(wrong: type[Role], base: type[Role], node: Role) -> Role:
 
 def _argument(name: str, given: Any, kind: Any) -> Any:
     try:
-        found = value(given if isinstance(given, str) else _as_notation(given), kind)
-    except Misfit as misfit:
-        raise BadInput(f"setup argument {name}: {misfit.sentence}") from None
-    if isinstance(found, int) and abs(found) > LARGEST:
-        raise BadInput(f"setup argument {name}: {found} is too large; the maximum is {LARGEST}")
-    return found
-
-
-def _as_notation(given: Any) -> str:
-    """A TOML value as notation: an array is a tuple, a table a map."""
-    match given:
-        case list():
-            comma = "," if len(given) == 1 else ""
-            return "(" + ", ".join(map(_as_notation, given)) + comma + ")"
-        case dict():
-            return "{" + ", ".join(f"{_key(k)}: {_as_notation(v)}" for k, v in given.items()) + "}"
-        case _:
-            return text(given)
-
-
-def _key(name: str) -> str:
-    """TOML has only texts there, so it may be a number, too."""
-    return name if re.fullmatch(r"[\w.-]+", name) else quoted(name)
+        return setup_argument(given, kind)
+    except BadInput as error:
+        raise BadInput(f"setup argument {name}: {error.sentence}") from None

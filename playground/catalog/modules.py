@@ -7,11 +7,12 @@ import importlib
 import importlib.util
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import lru_cache
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from pathlib import Path
+from time import time
 from traceback import extract_tb
 from types import CodeType, ModuleType
 from typing import Any, cast
@@ -24,6 +25,7 @@ ROOT = Path(__file__).parents[2]
 NEEDED = frozenset({"msgspec", "platformdirs", "playground", "rich", "textual", "tomli", "typer"})
 """Packages that no file of a user may replace: parts of them are imported later."""
 
+_STARTED = time()
 _refusal: ContextVar[str] = ContextVar("refusal", default="")
 
 
@@ -44,7 +46,7 @@ def imported(name: str) -> ModuleType:
         package, ours = importlib.import_module(parent), str(ROOT.joinpath(*parent.split(".")))
         if ours not in (folders := getattr(package, "__path__", [])):
             package.__path__ = [*folders, ours]
-    return importlib.import_module(name)
+    return from_package(name, name)
 
 
 def from_package(protocol: str, module: str) -> ModuleType:
@@ -107,6 +109,40 @@ def from_file(path: Path, again: bool = True) -> ModuleType:
         if file.parent != folder and (folder / file.name).is_file():
             del sys.modules[name]  # a namesake from elsewhere
     return _imported(path)
+
+
+@contextmanager
+def reloading(protocol: ModuleType) -> Iterator[None]:
+    """Within this block, loading a protocol reads its edited files again.  If the block fails, the
+    old modules are restored: their classes are looked up by name while a session runs."""
+    packages = {"protocols", (protocol.__package__ or "protocols").partition(".")[0]}
+
+    def loaded() -> dict[str, ModuleType]:
+        modules = [*sys.modules.items()]
+        return {name: m for name, m in modules if name.partition(".")[0] in packages or _file(m)}
+
+    before = loaded()
+    packaged = {name: m for name, m in before.items() if not _file(m)}  # from_file() does the rest
+    if edited := [module for module in packaged.values() if _edited(module)]:
+        for name in packaged:
+            del sys.modules[name]
+        for module in edited:
+            with suppress(OSError):  # bytecode is dated in whole seconds, so it may look fresh
+                Path(importlib.util.cache_from_source(str(module.__file__))).unlink()
+    importlib.invalidate_caches()
+    try:
+        yield
+    except BaseException:
+        for name in loaded():
+            del sys.modules[name]
+        sys.modules.update(before)
+        raise
+
+
+def _edited(module: ModuleType) -> bool:
+    """Whether the file of a packaged module was written since the playground started."""
+    file = getattr(module, "__file__", None)
+    return file is not None and (not Path(file).exists() or Path(file).stat().st_mtime > _STARTED)
 
 
 def _imported(path: Path) -> ModuleType:
@@ -180,8 +216,13 @@ def calling(module: ModuleType, function: str) -> Iterator[None]:
 
 
 def _mistake(module: ModuleType, file: str, what: str, error: BaseException) -> BadInput:
-    """With the innermost line of the module that was running."""
+    """Locate an error at the innermost running line of the module, or of a file beside it."""
     running = extract_tb(error.__traceback__)
-    lines = [frame.lineno for frame in running if frame.filename == module.__file__]
-    place = Place(file, lines[-1] if lines else None)
+    folder = Path(str(module.__file__)).parent
+    place = Place(file)
+    for frame in running:
+        if frame.filename == module.__file__:
+            place = Place(file, frame.lineno)
+        elif Path(frame.filename).parent == folder and place.line:
+            place = Place(frame.filename, frame.lineno)
     return BadInput(f"{what} raised {type(error).__name__}: {error}", place)

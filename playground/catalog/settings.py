@@ -17,7 +17,23 @@ MAX_NODES = 50
 """The largest cluster that settings may ask the screen for; scenario files may have more."""
 
 
-def setting(typed: str) -> int | bool | str:
+def settings(pairs: list[str], prefix: str = "--set") -> dict[str, Any]:
+    """Read `name=value` pairs; errors show an example after `prefix`.  Raises BadInput."""
+    found: dict[str, Any] = {}
+    example = f"{prefix} acceptors=5"
+    for pair in pairs:
+        name, equals, value = map(str.strip, pair.partition("="))
+        if not equals or not name:
+            raise BadInput(f"{pair!r} should be a name and a value, as in {example}")
+        if not value:
+            raise BadInput(f"{name} has no value; write it as in {example}")
+        if name in found:
+            raise BadInput(f"{name} is set twice")
+        found[name] = _native(value)
+    return found
+
+
+def _native(typed: str) -> int | bool | str:
     """Convert a typed value to what a scenario file would hold."""
     if re.fullmatch(r"-?\d{1,9}", typed):
         return int(typed)
@@ -34,7 +50,7 @@ def playable_nodes(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Nodes:
     numbers = {name: value for name, value in setup.items() if type(value) is int}
     # Building a huge cluster takes long, and a number may be a size or just a timeout.  Smaller
     # values reveal which it is.
-    for cap in (8, 16, 64, 256):
+    for cap in (8, 16, MAX_NODES + 1, 256):
         if capped := {name: cap for name, value in numbers.items() if value > cap}:
             smaller: Nodes = []
             with suppress(BadInput):

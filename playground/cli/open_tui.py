@@ -6,8 +6,9 @@ from typing import Annotated
 
 import typer
 
+from playground.catalog.settings import settings
 from playground.cli import names, opening
-from playground.cli.simulate import Sets, settings
+from playground.cli.simulate import Sets
 
 Until = Annotated[
     int | None, typer.Option(min=0, metavar="N", help="Open after step N of the script.")

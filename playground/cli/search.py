@@ -11,10 +11,11 @@ from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from playground.catalog.settings import settings
 from playground.cli import search_options as options
 from playground.cli.listing import JSON
 from playground.cli.out import emit, error, is_terminal, say
-from playground.cli.simulate import Asks, Sets, by_role, settings
+from playground.cli.simulate import Asks, Sets, by_role
 from playground.text.english import listed
 from playground.text.errors import BadInput
 from playground.values import Map

@@ -55,8 +55,7 @@ class Journal:
         """A new journal of this session, which has done `past` so far; in `where` (by default the
         user's data folder)."""
         where = where or folder()
-        name = f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
-        journal = cls(where / name)
+        journal = cls(where / _new_name())
         try:
             where.mkdir(parents=True, exist_ok=True)
             for old in sorted(where.glob("*.journal"))[: -KEPT + 1]:
@@ -93,6 +92,23 @@ class Journal:
     def join(self, first: int) -> None:
         """Record that all steps after `first` belong to one user command."""
         self._write(f"{JOIN}{first}")
+
+    @property
+    def writing(self) -> bool:
+        return self._file is not None
+
+    def renew(self) -> None:
+        """Make this the newest journal, which `--resume` continues."""
+        if self.writing and any(other > self.path for other in self.path.parent.glob("*.journal")):
+            with suppress(OSError):
+                self.path = self.path.rename(self.path.with_name(_new_name()))
+
+    def discard(self) -> None:
+        """Close and delete a journal that another one replaces."""
+        if self.writing:
+            self.close()
+            with suppress(OSError):
+                self.path.unlink()
 
     def close(self) -> None:
         """Nothing more will be written; a journal without a command of its own is not worth
@@ -144,6 +160,10 @@ class Journal:
 
     def _give_up(self, error: OSError) -> None:
         self.problem = f"the journal {self.path} can't be written ({error.strerror}); play goes on"
+
+
+def _new_name() -> str:
+    return f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
 
 
 class Resumed(NamedTuple):

@@ -5,11 +5,13 @@ from __future__ import annotations
 import json
 import re
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from platformdirs import user_data_path
 
+from playground.catalog.settings import assignments
 from playground.values import Record
 
 if sys.platform != "win32":
@@ -37,20 +39,26 @@ class LastSession(Record):
     path: Path
     title: str
     steps: int
+    setup: str = ""
 
 
 def left(where: Path | None = None) -> LastSession | None:
     """The newest journal that an earlier session left, unless there is none."""
+    return next(all_left(where), None)
+
+
+def all_left(where: Path | None = None) -> Iterator[LastSession]:
+    """The journals that earlier sessions left, newest first."""
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
             steps = len([line for line in lines if not line.startswith((SCRIPT, JOIN))])
             title = about["title"]
-        except (OSError, ValueError, KeyError):
+            setup = "" if about.get("scenario") else ", ".join(assignments(about.get("setup", {})))
+        except (OSError, ValueError, KeyError, AttributeError):
             continue
         if steps and not alive(path):
-            return LastSession(path, title, steps)
-    return None
+            yield LastSession(path, title, steps, setup)
 
 
 def read(path: Path) -> tuple[dict[str, Any], list[str]]:

@@ -57,7 +57,9 @@ class NominalClock(Record):
         if (pid, timer) not in self.running:
             return self
         now = min(countdown.due for countdown in self.running.values())
-        return replace(self, now=now, running=self.running.delete((pid, timer)), step=step, keys=keys)
+        return replace(
+            self, now=now, running=self.running.delete((pid, timer)), step=step, keys=keys
+        )
 
     def after(self, node_steps: Iterable[NodeStep], depths: Iterable[int]) -> NominalClock:
         """Start, restart and cancel timers as these handlers did."""

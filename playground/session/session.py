@@ -36,6 +36,7 @@ from playground.session.schedule import (
     why_not,
 )
 from playground.session.state import InFlightMessage, State
+from playground.session.transcript import Entry, entry
 from playground.session.transitions import (
     CrashInStep,
     MessageAction,
@@ -82,6 +83,7 @@ class Session:
         self.seed = 0  # of what the fair schedule chooses for nodes
         self._judged: tuple[State, dict[str, Word]] | None = None
         self._led: tuple[Schedule, State] | None = None  # the last schedule, and where it stopped
+        self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # hear each command that was carried out
 
     @property
@@ -121,6 +123,7 @@ class Session:
             command, c.UndoCommand | c.RedoCommand | c.GoToCommand | c.BookmarkCommand
         ):
             self.history.branch.ends.append(self.history.step)
+        self.transcript.append(entry(self.history, command))
         for listener in self.listeners:
             listener(str(command))
 

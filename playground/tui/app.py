@@ -50,6 +50,7 @@ if TYPE_CHECKING:
     from playground.side_by_side.compare import SideBySide
     from playground.tui.dialogs import long_run_screen, pages, pick_screen
     from playground.tui.gestures import palette
+    from playground.tui.gestures.restart_gestures import Restarted
     from playground.tui.screens import (
         compare,
         course,
@@ -195,10 +196,28 @@ class Playground(TypedAhead, Notices):
                 self._put(course.Contents(course_file.CoursePlace(file)))
             elif name == menu_entries.RESUME:
                 self._resume(last_left())
+            elif event.book.kind == "continue":
+                self._resume(journal.resuming(Path(name)))
             else:
                 self._begin(game.OpenSession.open(name))
         except BadInput as error:
             self.notify(visible(str(error)), severity="error", markup=False)
+
+    def on_menu_set_up(self, event: menu.Menu.SetUp) -> None:
+        self._begin(event.opened)
+
+    def on_restarted(self, event: Restarted) -> None:
+        """Replace the topmost session; whatever it covers stays."""
+        while not isinstance(self.screen, play.Play):
+            self.pop_screen()
+        self._close_game()
+        self.game = event.opened
+        self.switch_screen(play.Play(event.opened))
+        self.clear_notifications()
+        if event.details:
+            self.push_screen(pick_screen.text_page(event.notice, event.details))
+        elif event.notice:
+            self.notify(event.notice, markup=False)
 
     def on_course_screen_chosen(self, event: course.CourseScreen.Chosen) -> None:
         self._visit(event.place)

@@ -65,7 +65,7 @@ def test_who_leaves_without_having_done_anything_can_continue_all_of_it(left: Pa
             await d.press("m")
             await d.until(lambda: d.where == "Menu")
             await d.type("continue:")
-            assert "Continue: " in d.text() and "left with 3" in d.text()
+            assert "Continue: " in d.text() and "This run has 3" in d.text()
             await d.press("enter")
             await begun(d)
 

@@ -167,8 +167,7 @@ class FormScreen(Over[None]):
         except Unfinished:
             pass  # which has been said
         except BadInput as error:
-            self._problem(error.sentence)
-            return
+            notes = [line(("✗ ", "bad"), (visible(error.sentence), "bad"))]
         said = [line((":", "dim"), (visible(each), "code")) for each in spelled.splitlines()]
         lines = self.query_one("#spelled", Lines)
         lines.styles.height = min(max(len(said), 1), 8)

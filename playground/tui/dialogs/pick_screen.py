@@ -116,6 +116,12 @@ class PickScreen(Over[str]):
             self.dismiss("")
 
 
+def text_page(title: str, paragraphs: Sequence[str]) -> PickScreen:
+    """A page for an explanation that must stay until it has been read."""
+    items = [Item(cells, "", 0) for each in paragraphs for cells in (line(visible(each)), ())]
+    return PickScreen(title, items)
+
+
 class HelpScreen(PickScreen):
     """Typing narrows it to the items that have all the words."""
 

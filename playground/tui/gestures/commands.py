@@ -167,6 +167,8 @@ class Commands(Part):
             return self.run_until(words[1] if len(words) > 1 else "")
         if words[:1] == ["save"] and len(words) > 1:
             return self.save(words[1])
+        if words[:1] == ["setup"] and len(words) > 1:
+            return self.play.restart.set_up(typed)
         if words[:1] == ["changed"] and len(words) > 1:
             since, *rest = words[1].split()
             return self.play.times.show_changes(since, " ".join(rest))
@@ -209,7 +211,7 @@ class Commands(Part):
             if long_run_screen.soon(work):
                 return then()
         except BadInput as error:
-            return error.sentence
+            return error.brief
         self.play.auto.pause()  # nobody is to move the session meanwhile
 
         def over(wrong: str | None) -> None:

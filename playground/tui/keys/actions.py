@@ -128,6 +128,10 @@ PLAY: tuple[UserAction, ...] = (
                "Message, step, node or log, to the clipboard.", 3),
     UserAction("session.save", "save", "w,ctrl+s", "save",
                "Save as a scenario that ends here.", 28),
+    UserAction("session.setup", "setup", "O", "set-up",
+               "Start again with other sizes, options or a known bug.", 19, yields=True),
+    UserAction("session.reload", "reload", "E,f5", "reload",
+               "Load the edited protocol and scenario, and replay the run.", 2, yields=True),
     UserAction("view.verdicts", "properties", "o", "verdicts",
                "Properties, costs, what is outside.", 12),
     UserAction("view.nodes", "panel('nodes')", "1", "nodes", "To the nodes."),
@@ -163,6 +167,15 @@ PLAY: tuple[UserAction, ...] = (
 
 MENU: tuple[UserAction, ...] = (
     UserAction("menu.open", "open", "enter", "open", "Play what is highlighted.", 90),
+    UserAction(
+        "menu.setup",
+        "setup",
+        "ctrl+o",
+        "set-up",
+        "Play its protocol with other sizes, options or a known bug.",
+        70,
+        yields=True,
+    ),
     UserAction("menu.up", "move(-1)", "up", "up", "The line above."),
     UserAction("menu.down", "move(1)", "down", "down", "The line below."),
     UserAction("menu.page_up", "move(-10)", "pageup", "page up", "Ten lines up."),

@@ -15,6 +15,7 @@ from textual.timer import Timer
 from textual.widgets import Input
 
 from playground.catalog import protocol_index
+from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip_line, line, pad, visible
 from playground.text.terms import TERMS, explained, term_of
 from playground.tui.keys.actions import MENU, bindings
@@ -25,9 +26,12 @@ from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
-    from playground.tui.dialogs import pages, pick_screen
+    from playground.tui.dialogs import pages, pick_screen, setup_screen
     from playground.tui.screens import menu_preview
+    from playground.tui.session import open_session
 else:
+    open_session = later("playground.tui.session.open_session")
+    setup_screen = later("playground.tui.dialogs.setup_screen")
     menu_preview = later("playground.tui.screens.menu_preview")
     pages = later("playground.tui.dialogs.pages")
     pick_screen = later("playground.tui.dialogs.pick_screen")
@@ -134,6 +138,13 @@ class Menu(Screen[None]):
         def __init__(self, book: MenuEntry) -> None:
             super().__init__()
             self.book = book
+
+    class SetUp(Message):
+        """A session was started from the set-up form."""
+
+        def __init__(self, opened: open_session.OpenSession) -> None:
+            super().__init__()
+            self.opened = opened
 
     class Left(Message):
         """Nothing was chosen."""
@@ -247,6 +258,25 @@ class Menu(Screen[None]):
     def action_open(self) -> None:
         if book := self.query_one(Shelf).book:
             self.post_message(self.Opened(book))
+
+    def action_setup(self) -> None:
+        book = self.query_one(Shelf).book
+        if book is None or not book.protocol:
+            self.notify("highlight a protocol or a scenario to set it up", markup=False)
+            return
+
+        def start(command: str) -> None:
+            self.post_message(self.SetUp(open_session.OpenSession.set_up(protocol, command)))
+
+        try:
+            protocol, setup = menu_preview.setup_of(book)
+            form = setup_screen.setup_screen(
+                protocol, setup, start, "Starts a run without a script."
+            )
+        except BadInput as error:
+            self.notify(visible(error.brief), severity="warning", markup=False)
+        else:
+            self.app.push_screen(form)
 
     def action_move(self, by: int) -> None:
         self.query_one(Shelf).move(by)

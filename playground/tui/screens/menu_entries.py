@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.scripts.last_session import LastSession, left
+from playground.scripts.last_session import LastSession, all_left
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput
-from playground.text.styled_text import Line, line, prose, visible
+from playground.text.styled_text import Line, clip, line, prose, visible
 from playground.tui.lazy import later
 from playground.values import Record, replace
 
@@ -26,6 +26,9 @@ else:
     story = later("playground.tui.session.story")
 
 RESUME = ":resume"
+
+EARLIER = "earlier runs"
+"""The family of all journals but the newest."""
 
 FAMILIES = (
     "courses",
@@ -78,7 +81,8 @@ class MenuEntry(Record):
 
     def fits(self, words: str) -> bool:
         """Does every word stand somewhere in it?"""
-        told = (self.name, self.title, self.about, self.kind, self.protocol, self.more)
+        name = "" if self.family == EARLIER else self.name  # the path of a journal
+        told = (name, self.title, self.about, self.kind, self.protocol, self.more)
         text = " ".join(told).lower()
         return all(word in text for word in words.lower().split())
 
@@ -86,6 +90,8 @@ class MenuEntry(Record):
         """How far it is from what was meant: 0 if that is its whole name, 1 that of its protocol, 2
         if every word is one of its title or name, 3 if it begins one there, 4 if it is a word
         elsewhere, 5 if it is only a part of one."""
+        if self.family == EARLIER:  # never ahead of the protocol or lesson that it played
+            return 0 if words.lower().startswith("earlier") else 5
         wanted, whole = _words(words), words.lower().strip()
         if whole in (self.title.lower(), self.name.rpartition("/")[2]):
             return 0
@@ -106,10 +112,16 @@ def _words(text: str) -> set[str]:
 
 def books() -> list[MenuEntry]:
     """Continue first, when a journal is left; then what was saved in this folder, and where to
-    start; then families, each protocol with its scenarios."""
-    journal, packaged = left(), _packaged()
+    start; then families, each protocol with its scenarios; then earlier runs."""
+    journals, packaged = [*all_left()], _packaged()
     first = [replace(b, family=START) for name in FIRST for b in packaged if b.name == name]
-    return [*([_continue(journal)] if journal else []), *_yours(), *first, *packaged]
+    return [
+        *map(_continue, journals[:1]),
+        *_yours(),
+        *first,
+        *packaged,
+        *map(_earlier, journals[1:]),
+    ]
 
 
 def _packaged() -> list[MenuEntry]:
@@ -146,7 +158,19 @@ def _rank(family: str) -> tuple[int, str]:
 
 def _continue(journal: LastSession) -> MenuEntry:
     steps = f"{journal.steps} command{'s' if journal.steps != 1 else ''} so far"
-    return MenuEntry("continue", RESUME, "", f"Continue: {journal.title}", steps)
+    return MenuEntry("continue", RESUME, "", f"Continue: {_title(journal)}", steps)
+
+
+def _earlier(journal: LastSession) -> MenuEntry:
+    about = _continue(journal).about
+    return MenuEntry(
+        "continue", str(journal.path), EARLIER, clip(_title(journal), 45), about, more=EARLIER
+    )
+
+
+def _title(journal: LastSession) -> str:
+    name = str(journal.title)
+    return f"{name.partition(':')[0]} ({journal.setup})" if journal.setup else name
 
 
 def _protocol(name: str, title: str) -> MenuEntry:
@@ -202,7 +226,7 @@ def preview(book: MenuEntry) -> tuple[Line, ...]:
         return (
             line((visible(book.title), "strong")),
             (),
-            line(f"The last session was left with {book.about}. Go on where it was."),
+            line(f"This run has {book.about}. Continue where it stopped."),
         )
     if book.kind == "protocol":
         return tuple(_about_protocol(book))

@@ -3,18 +3,28 @@
 from __future__ import annotations
 
 from functools import cache
+from typing import Any
 
-from playground.catalog import scenario, scenarios
+from playground.catalog import catalog, scenario, scenarios
 from playground.scripts.playback import Playback
 from playground.session.state import InFlightMessage
 from playground.side_by_side.lane_view import telling_fields
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.tui.dialogs.long_run_screen import soon
+from playground.tui.screens.menu_entries import MenuEntry
 from playground.views.view import NodeView, node_view, say
 
 NODES, MESSAGES = 9, 6
 """How many of them are drawn at most; more are counted."""
+
+
+def setup_of(entry: MenuEntry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
+    """The protocol that an entry plays, and its set-up.  Raises BadInput."""
+    if entry.kind != "scenario":
+        return catalog.load(entry.protocol), {}
+    file = scenario.load(scenarios.find(entry.name))
+    return catalog.load(file.scenario.protocol, file.path.parent), file.scenario.setup
 
 
 @cache

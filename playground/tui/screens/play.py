@@ -24,6 +24,7 @@ from playground.tui.gestures.fault_gestures import FaultGestures
 from playground.tui.gestures.message_gestures import MessageGestures
 from playground.tui.gestures.next_options import what_else
 from playground.tui.gestures.part import Part
+from playground.tui.gestures.restart_gestures import RestartGestures
 from playground.tui.gestures.script_gestures import ScriptGestures
 from playground.tui.gestures.search_gestures import Searching
 from playground.tui.gestures.step_show import StepShow
@@ -94,9 +95,10 @@ class Play(QuizScreen):
         self.messages, self.faults = MessageGestures(self), FaultGestures(self)
         self.times, self.searching = TimeGestures(self), Searching(self)
         self.valence, self.steps = Valence(self), StepShow(self, game.session, self.sync)
+        self.restart = RestartGestures(self)
         self._actors: tuple[Part, ...] = (
             *(self.messages, self.faults, self.times, self.searching, self.auto),
-            *(self.script, ViewGestures(self)),
+            *(self.script, self.restart, ViewGestures(self)),
         )
         self.panes = PlayLayout(self, self.story, game.session.world.rules.pids)
         self._shown: State | None = None
@@ -250,7 +252,7 @@ class Play(QuizScreen):
         """What the highlighted message would do; in the diagram, what the chosen step did.  While
         something long is under way it stays as it is: what is in the queue may have arrived."""
         state = self.game.session.state
-        if self._shown is not state:
+        if self._shown is not state or self.gone:
             return
         diagram, queue = self.query_one(SpaceTime), self.query_one(Queue)
         step = diagram.step if diagram.has_focus else 0

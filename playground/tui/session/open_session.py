@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
-from playground.catalog.settings import assignments
+from playground.catalog.settings import assignments, playable_nodes
 from playground.scripts.expectations import Expectation
 from playground.scripts.journal import Journal, Resumed
 from playground.scripts.playback import Playback, Played, Taken
@@ -20,7 +20,10 @@ from playground.views.hues import Hues
 
 if TYPE_CHECKING:
     from playground.catalog import course
+    from playground.forms import setup_form
+    from playground.scripts.reload import Move, Replay
 else:
+    setup_form = later("playground.forms.setup_form")
     course = later("playground.catalog.course")
 
 EARLY = 100
@@ -43,6 +46,8 @@ class OpenSession:
         """Where the script had been left before its last step began; None if it had not been."""
         self._title = title
         self._is_example = False
+        self._preloaded = 0  # commands that were executed for the user on opening
+        self._unreplayed: tuple[Sequence[Move], list[int]] = (), []  # with the branches' tips
         self.place: course.CoursePlace | None = None
         """The part of a course that this is, if it was opened as one."""
         script = playback.scenario.step if playback else ()
@@ -74,7 +79,39 @@ class OpenSession:
         lines = workload(session)
         for line in lines:
             session.say(line)
-        return cls(session, None, Journal.begin(session, None, past=lines))
+        opened = cls(session, None, Journal.begin(session, None, past=lines))
+        opened._preloaded = len(lines)
+        return opened
+
+    @classmethod
+    def set_up(cls, protocol: catalog.ProtocolFile, command: str) -> OpenSession:
+        """Start free play as `setup NAME=VALUE ...` says.  Raises BadInput."""
+        setup = setup_form.read_setup(command)
+        playable_nodes(protocol, setup)
+        return cls.free_play(protocol, setup)
+
+    def reloaded(self, replay: Replay, moves: Sequence[Move]) -> OpenSession:
+        """The successor of this session, after `moves` were replayed on edited files."""
+        session, playback = replay.session, replay.playback
+        log = self.journal
+        if not self._is_example:
+            log = Journal.begin(session, playback, past=replay.lines)
+        opened = OpenSession(session, playback, log, self._title)
+        opened.place, opened._is_example = self.place, self._is_example
+        if replay.problems:
+            opened._unreplayed = moves, session.history.mark().tips
+        return opened
+
+    @property
+    def unreplayed(self) -> Sequence[Move]:
+        """The run that the last reload could not finish, until the user takes a new step."""
+        moves, tips = self._unreplayed
+        return moves if tips == self.session.history.mark().tips else ()
+
+    @property
+    def played(self) -> bool:
+        """Whether the session holds any work of the user's."""
+        return len(self.session.transcript) > self._preloaded
 
     @classmethod
     def example(cls, name: str) -> OpenSession:
@@ -91,6 +128,7 @@ class OpenSession:
         while self.scripted and self.playback is not None and self.playback.done < number:
             self.playback.skip()
             self.journal.script(self.playback.done, self.playback.first)
+        self._preloaded = len(self.session.transcript)
 
     @classmethod
     def resumed(cls, resuming: LongTask[Resumed]) -> OpenSession:
@@ -98,6 +136,7 @@ class OpenSession:
         resumed = resuming.end()
         assert resumed is not None, "also stopped, it comes to something"
         log = Journal.go_on(resumed)
+        log.renew()
         game = cls(resumed.session, resumed.playback, log)
         game.journal.problem = game.journal.problem or resumed.problem
         return game

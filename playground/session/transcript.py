@@ -1,0 +1,42 @@
+"""The commands of a session in order, with what is needed to replay them on edited code."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import Envelope
+from playground.session.branch import Branch
+from playground.session.history import History
+from playground.session.transitions import ReplayMessage
+from playground.text import commands as c
+
+
+class Position(NamedTuple):
+    """A moment of a history, identified by the branch that first reached it."""
+
+    branch: Branch
+    step: int
+
+    @classmethod
+    def of(cls, history: History) -> Position:
+        return cls(history.branch.owner(history.step), history.step)
+
+
+class Entry(NamedTuple):
+    """A command, the moment it led to, and the message that it named by id, if any."""
+
+    command: c.Command
+    end: Position
+    message: Envelope | None = None
+
+
+def entry(history: History, command: c.Command) -> Entry:
+    """Record the command that has just been executed."""
+    message = None
+    if isinstance(command, c.MessageCommand | c.EditCommand) and command.which.id:
+        flight = history.at(history.step - 1).flight(command.which.id)
+        message = flight.envelope if flight else None
+    elif isinstance(command, c.ReplayCommand):
+        action = history.deed(history.step)
+        message = action.envelope if isinstance(action, ReplayMessage) else None
+    return Entry(command, Position.of(history), message)

@@ -1,0 +1,116 @@
+"""Actions that replace the session: another set-up, and reloading edited files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from textual.message import Message
+
+from playground.text.errors import BadInput
+from playground.tui.gestures.part import Part
+from playground.tui.keys.actions import key_of
+from playground.tui.lazy import later
+from playground.tui.session.open_session import OpenSession
+
+if TYPE_CHECKING:
+    from playground.scripts import reload
+    from playground.tui.dialogs import pick_screen, setup_screen
+else:
+    reload = later("playground.scripts.reload")
+    pick_screen = later("playground.tui.dialogs.pick_screen")
+    setup_screen = later("playground.tui.dialogs.setup_screen")
+
+KEPT = "stays in the menu, under earlier runs"
+
+
+class Restarted(Message):
+    """Asks the app to show another session, with a notice; `details` make the notice a page."""
+
+    def __init__(self, opened: OpenSession, notice: str, details: Sequence[str] = ()) -> None:
+        super().__init__()
+        self.opened = opened
+        self.notice = notice
+        self.details = details
+
+
+class RestartGestures(Part):
+    """Neither action loses work: the old journal is kept unless the new one covers it."""
+
+    def action_setup(self) -> None:
+        game = self.play.game
+        self._pause()
+        remark = "Starts a new run, without the script." if game.playback else "Starts a new run."
+        if self._at_risk:
+            remark += f" This one has no journal and is lost unless you save it ({key_of('save')})."
+        elif game.played:
+            remark += f" This one {KEPT}."
+        try:
+            session = game.session
+            form = setup_screen.setup_screen(session.protocol, session.setup, self._start, remark)
+        except BadInput as error:
+            self.play.notice(error.brief)
+        else:
+            self.play.app.push_screen(form)
+
+    @property
+    def _at_risk(self) -> bool:
+        return self.play.game.played and not self.play.game.journal.writing
+
+    def set_up(self, command: str) -> str | None:
+        """Execute `setup NAME=VALUE ...`; return what is wrong with it, if anything."""
+        if self._at_risk:
+            keys = f"{key_of('save')} saves it, {key_of('setup')} replaces it"
+            return f"this run has no journal and would be lost; {keys}"
+        return self._start(command)
+
+    def _start(self, command: str) -> str | None:
+        old = self.play.game
+        try:
+            opened = OpenSession.set_up(old.session.protocol, command)
+        except BadInput as error:
+            return error.brief
+        self._pause()
+        if not old.played:
+            old.journal.discard()
+        notice = f"the previous run {KEPT}" if old.journal.writing else ""
+        self.play.post_message(Restarted(opened, notice))
+        return None
+
+    def action_reload(self) -> None:
+        old = self.play.game
+        self._pause()
+        moves = old.unreplayed or reload.moves_of(old.session, old.playback)
+        self.play.sync(self.play.since)  # reading the moves travels through the history
+        task = reload.reload(old.session, old.playback, moves)
+        if error := self.play.commands.wait_for(task, lambda: self._reloaded(task.result, moves)):
+            advice = (
+                f"The run and its code are unchanged. Fix the file, then press {key_of('reload')}."
+            )
+            self.play.app.push_screen(pick_screen.text_page("not reloaded", [error, advice]))
+
+    def _reloaded(self, replay: reload.Replay | None, moves: Sequence[reload.Move]) -> None:
+        if replay is None:
+            self.play.notice("stopped; nothing was reloaded", wrong=False)
+            return
+        old = self.play.game
+        if old.unreplayed or not replay.problems:
+            old.journal.discard()
+        details = []
+        if replay.problems:
+            what = "The run" if replay.stopped else "Another branch of the run"
+            kept = f" It also {KEPT}." if old.unreplayed or old.journal.writing else ""
+            details = [
+                f"{what} no longer replays in full:",
+                replay.stopped or replay.problems[0],
+                f"Until you take a new step, {key_of('reload')} retries the whole run.{kept}",
+            ]
+        details += [
+            f"The script expects {e.what} = {e.expected}, but it is {e.got}." for e in replay.unmet
+        ]
+        notice = f"reloaded and replayed to step {replay.session.state.step:,}"
+        self.play.post_message(Restarted(old.reloaded(replay, moves), notice, details))
+
+    def _pause(self) -> None:
+        if self.play.auto.running:
+            self.play.auto.run_or_pause()

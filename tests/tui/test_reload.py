@@ -1,0 +1,125 @@
+"""Reloading an edited protocol replays the run and loses nothing."""
+
+import importlib
+import sys
+from pathlib import Path
+
+import pytest
+
+from playground.catalog.modules import reloading
+from playground.cli import scaffold
+from playground.scripts.reload import moves_of, reload
+from playground.tui.app import last_left
+from playground.tui.session.open_session import OpenSession
+from tests.tui.driver import on_screen, playing
+
+REPLY = "self.send(Answer(text), to=src)"
+
+
+@pytest.fixture
+def source(tmp_path):
+    path = tmp_path / "edited.py"
+    path.write_text(Path(scaffold.__file__).with_name("echo.py").read_text())
+    return path
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    path.write_text(path.read_text().replace(old, new))
+
+
+def played(name, *lines, **options):
+    opened = OpenSession.open(str(name), **options)
+    for line in lines:
+        opened.session.say(line)
+    return opened
+
+
+def reloaded(old):
+    moves = moves_of(old.session, old.playback)
+    replay = reload(old.session, old.playback, moves).finish()
+    old.close()
+    old.reloaded(replay, moves).close()
+    return replay
+
+
+def test_an_unedited_run_keeps_its_branches_bookmarks_and_script():
+    lines = ["drop m7", "bookmark lost", "run fifo 9", "undo 4", "replay m1", "goto 14", "step"]
+    old = played("px_duel", *lines, "undo 3")
+    new = reloaded(old)
+    for each in (new, last_left().finish()):
+        assert each.session.world == old.session.world
+        assert each.session.history.mark().tips == old.session.history.mark().tips
+        assert each.session.history.bookmarks["lost"][1] == 15
+        assert (each.playback.done, each.playback.left) == (3, None)
+
+
+def test_message_ids_and_undo_follow_an_edit_that_renumbers_them(source):
+    old = played(source, "deliver m1", "duplicate m2", "replay m2", "run fifo 50", "undo 3")
+    edit(source, REPLY, f"self.send(Question(text), to=src); {REPLY}")
+    state = reloaded(old).session.state
+    kinds = [type(flight.envelope.message).__name__ for flight in state.in_flight()]
+    assert kinds == ["Question", "Answer", "Answer", "Answer"]
+
+
+def test_a_failure_on_another_branch_does_not_stop_the_replay(source):
+    old = played(source, "deliver m1", "drop m2", "crash s", "undo 2", "crash c1")
+    edit(source, REPLY, "pass")
+    new = reloaded(old)
+    assert new.problems and not new.stopped and new.session.world.down == {"c1"}
+
+
+def test_imported_modules_bugs_and_the_scenario_are_reloaded(source):
+    words, bugs, lesson = map(source.with_name, ["edited_words.py", "edited_wrong.py", "l.toml"])
+    words.write_text("WORD = 'old'")
+    edit(source, "class Wonder", "from edited_words import WORD\nclass Wonder")
+    bugs.write_text(
+        "from edited import *\nfrom playground.protocol import breaks\n"
+        "@breaks('right')\nclass Chatty(Server):\n"
+        "    def reply(self, src, text): self.send(Answer(text + WORD + 'old'), to=src)\n"
+    )
+    lesson.write_text(
+        "title = 'T'\nprotocol = 'edited.py'\nsetup.bug = 'chatty'\n"
+        "[[step]]\nsay = 'Hi'\n[[step]]\ndo = ['ask c1 Wonder text=old']\n"
+    )
+    old = played(lesson, "deliver m1", "deliver m2", until=2)
+    for count, path in enumerate((words, bugs, lesson), start=1):
+        edit(path, "old", "new")
+        assert reloaded(old).session.world.nodes["c1"].answer.count("new") == count
+
+
+def test_an_edited_package_is_imported_again(tmp_path, monkeypatch):
+    (tmp_path / "edited_package").mkdir()
+    path = tmp_path / "edited_package" / "ring.py"
+    path.write_text("SIZE = 1")
+    monkeypatch.syspath_prepend(tmp_path)
+    old = importlib.import_module("edited_package.ring")
+    edit(path, "1", "2")
+    with pytest.raises(InterruptedError), reloading(old):  # noqa: PT012
+        assert importlib.import_module(old.__name__).SIZE == 2
+        raise InterruptedError
+    assert sys.modules[old.__name__] is old
+
+
+@on_screen
+async def test_after_a_syntax_error_the_old_code_keeps_running(source):
+    async with playing(str(source)) as d:
+        edit(source, "class Wonder(Input):", "\n\n'''\nclass Wonder(")
+        await d.press("E")
+        assert "edited.py:34:1: this is not valid Python" in d.text()
+        await d.press("escape", "enter", "f", "escape", "enter")
+        assert d.session.world.nodes["c1"].answer == "hello c1"
+
+
+@pytest.mark.parametrize(("broken", "why"), [("pass", "no Answer"), ("1 / 0", "ZeroDivision")])
+@on_screen
+async def test_a_run_that_stopped_replaying_returns_once_the_code_is_fixed(source, broken, why):
+    async with playing(str(source)) as d:
+        await d.press("enter", "enter")
+        edit(source, REPLY, broken)
+        await d.press("E")
+        assert why in d.text() and d.step < 3
+        edit(source, broken, "self.send(Answer(text.upper()), to=src)")
+        assert last_left().finish().session.state.step == 3
+        await d.press("escape", "u", "f5")
+        assert d.session.world.nodes["c1"].answer == "HELLO C1"

@@ -1,0 +1,89 @@
+"""Sizes, options and known bugs, chosen on the screen or with --set."""
+
+import pytest
+
+from playground.catalog import catalog, scenario, scenarios
+from playground.cli.opening import open_screen
+from playground.forms.setup_form import read_setup, setup_form
+from playground.text.errors import BadInput
+from playground.tui.app import Playground, last_left
+from playground.tui.session.open_session import OpenSession
+from tests.tui.driver import on_screen, playing, starting
+
+
+def test_the_form_preserves_the_set_up_of_every_protocol_and_scenario():
+    cases = [(name, {}) for name in catalog.names()]
+    lessons = [scenario.load(path).scenario for path in scenarios.files().values()]
+    for name, setup in [*cases, *((s.protocol, s.setup) for s in lessons if s.setup)]:
+        protocol = catalog.load(name)
+        if protocol.parameters or protocol.bugs:
+            form = setup_form(protocol, setup, {})
+            assert not form.problems(form.values()), name
+            chosen = read_setup(form.spell(form.values()))
+            assert chosen.keys() <= setup.keys(), name
+            assert protocol.setup(chosen) == protocol.setup(setup), name
+
+
+@pytest.mark.parametrize(
+    ("name", "setup", "why"),
+    [
+        ("pbft", {"f": 1000}, "more than 50 nodes"),
+        ("raft", {"n": 0}, "at least one server"),
+        ("raft", {"n": "9" * 30}, "too large"),
+        ("raft", {"bug": "forget_vot"}, "did you mean forget_vote"),
+        ("px_duel", {"acceptors": 5}, "use --set with consensus/paxos"),
+        ("cap_tour", {"n": 5}, "needs a protocol"),
+    ],
+)
+def test_bad_settings_are_refused(name, setup, why):
+    with pytest.raises(BadInput, match=why):
+        open_screen(name, setup=setup)
+
+
+def test_settings_apply_without_a_terminal(capsys):
+    assert open_screen("paxos", setup={"acceptors": 5}) == 0
+    assert "a5" in capsys.readouterr().out
+
+
+def test_a_set_up_survives_saving_and_resuming(tmp_path):
+    opened = OpenSession.open("raft", setup={"n": 5, "bug": "forget_vote", "noop": False})
+    opened.session.say("run fifo 10")
+    path = opened.saving(str(tmp_path / "five")).finish()
+    opened.close()
+    assert last_left().finish().session.world.nodes == opened.session.world.nodes
+    assert scenario.load(path).scenario.setup == opened.session.setup
+
+
+@on_screen
+async def test_a_replaced_run_can_be_continued_from_the_menu():
+    async with playing("raft", (80, 24)) as d:
+        await d.command("crash p2")
+        await d.press("O", "9", "9", "enter")
+        assert "more than 50 nodes" in d.text()
+        await d.type("4")
+        await d.press("enter")
+        assert len(d.session.nodes) == 4 and "earlier runs" in d.notices()
+        await d.command("setup n=5")  # replaces a run that is not worth keeping
+        assert "(n=5)" in d.text()
+        await d.press("m")
+        await d.type("earlier")
+        await d.press("enter")
+        assert d.session.world.down == {"p2"}
+    assert last_left().finish().session.world.down == {"p2"}
+
+
+@on_screen
+async def test_a_run_without_a_journal_is_not_replaced_unannounced():
+    async with playing("raft") as d:
+        d.play.game.journal.close()
+        await d.press("s")
+        await d.command("setup n=5")
+        assert "would be lost" in d.notices() and len(d.session.nodes) == 3
+
+
+@on_screen
+async def test_the_menu_sets_up_the_highlighted_protocol():
+    async with starting(Playground()) as d:
+        await d.type("raft")
+        await d.press("ctrl+o", "5", "shift+tab", "f", "enter")
+        assert d.session.setup == {"n": 5, "bug": "forget_vote"}
