@@ -73,6 +73,7 @@ class StepLog:
         self._session = session
         self._told: dict[tuple[Branch, int], DiagramStep] = {}
         self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # as told, and as drawn
+        self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
         self._taken_back = session.history.taken_back
         self._counted: tuple[Branch, Vectors] | None = None
 
@@ -97,6 +98,18 @@ class StepLog:
             known = self._rows[step] = moment, moment._replace(late=self._is_late(step, moment))
         return known[1]
 
+    def state(self, step: int) -> State:
+        """Return the state after a step. Its neighbours are kept, since a seek replays many."""
+        self._forget()
+        history = self._session.history
+        if not step or history.at_hand(step) is not None:
+            return history.at(step)
+        owner = history.branch.owner
+        if (owner(step), step) not in self._states:
+            near = history.walk(max(step - CHUNK, 1), min(step + CHUNK, len(self)))
+            self._states = {(owner(n), n): result.state for n, result in near}
+        return self._states[owner(step), step]
+
     def _is_late(self, step: int, moment: DiagramStep) -> bool:
         cause, dst = moment.cause, moment.event.dst
         if cause is None or moment.event.action != "deliver":
@@ -112,6 +125,7 @@ class StepLog:
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
             self._told.clear()
+            self._states.clear()
             self._counted = None
 
     def _tell(self, branch: Branch, step: int) -> None:

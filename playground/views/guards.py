@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import ast
-import textwrap
+from collections import deque
 from collections.abc import Iterator, Mapping
-from copy import deepcopy
-from functools import lru_cache
-from types import CodeType, FrameType
+from copy import copy, deepcopy
+from functools import partial
+from types import CodeType, FrameType, FunctionType, MethodType
 from typing import Any, NamedTuple
 
-from playground.protocol import Event, Role
+from playground.protocol import Role
+from playground.protocol.display import describe
 from playground.protocol.roles import twin
-from playground.text.styled_text import clip, short
+from playground.text.elision import elide
+from playground.text.styled_text import short
 from playground.values import Map, Record
-from playground.views.view import handler
 
 RISKY = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
 """What can't be looked at twice without anything else happening."""
@@ -77,10 +78,24 @@ class Guard(Record):
 
 
 def _aside(frame: FrameType) -> dict[str, Any]:
-    """The names that the condition sees.  Methods are asked of a copy of the node: whatever they do
-    then, they do to nobody."""
-    seen = {**frame.f_globals, **frame.f_locals}
-    return {name: twin(v) if isinstance(v, Role) else v for name, v in seen.items()}
+    """Return the names that a condition sees, such that evaluating it cannot change the step.
+
+    Nodes and mutable containers are copied. Iterators and closures cannot be, so a condition that
+    uses one stays unexplained.
+    """
+    names = dict(frame.f_globals)
+    for name, value in frame.f_locals.items():
+        if isinstance(value, Role):
+            names[name] = twin(value)
+        elif isinstance(value, list | set | dict | deque):
+            names[name] = copy(value)
+        elif isinstance(value, Iterator | FunctionType | MethodType):
+            names.pop(name, None)
+        else:
+            names[name] = value
+    if "__class__" in names and "self" in names:
+        names["super"] = partial(super, names["__class__"], names["self"])
+    return names
 
 
 def _short(value: object) -> str:
@@ -92,7 +107,7 @@ def _short(value: object) -> str:
             value = frozenset(value)
         case dict():
             value = Map(value)
-    return clip(short(value), LONGEST)
+    return elide(describe(value) if isinstance(value, Record) else short(value), LONGEST)
 
 
 class _Told(ast.NodeTransformer):
@@ -106,15 +121,25 @@ class _Told(ast.NodeTransformer):
         return super().visit(node) if place is None else ast.Name(place)
 
 
-@lru_cache(maxsize=256)
-def guards(role: type[Role], kind: type[Event]) -> dict[int, Guard]:
-    """Those of the handler that can be told, by the numbers of their lines."""
-    lines, first = handler(role, kind)
-    if not lines:
-        return {}
-    tree = ast.parse(textwrap.dedent("".join(lines)))
-    ifs = (n for n in ast.walk(tree) if isinstance(n, ast.If | ast.While) and _plain(n.test))
-    return {first + each.lineno - 1: _guard(each.test) for each in ifs}
+def guards(function: ast.FunctionDef) -> dict[int, Guard]:
+    """Return the conditions that a function tests or returns, by line number."""
+    tests = {}
+    for node in ast.walk(function):
+        match node:
+            case ast.If(test=test) | ast.While(test=test):
+                tests[node.lineno] = test
+            case ast.Return(value=ast.expr() as test) if _is_condition(test):
+                tests[node.lineno] = test
+    return {number: _guard(test) for number, test in tests.items() if _plain(test)}
+
+
+def _is_condition(value: ast.expr) -> bool:
+    match value:
+        case ast.BoolOp(values=parts):  # but `a or default` is a value
+            return any(map(_is_condition, parts))
+        case ast.Compare() | ast.UnaryOp(op=ast.Not()):
+            return True
+    return False
 
 
 def _plain(test: ast.expr) -> bool:

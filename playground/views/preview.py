@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import ast
-import sys
-import textwrap
-from collections.abc import Callable, Sequence
-from functools import lru_cache, partial
-from types import CodeType, FrameType
-from typing import Any, TypeVar
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from typing import Any
 
 from playground.core import CannotStep, Envelope, Forge, NotEnabled
+from playground.core.monitor import Monitor
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Pid, Role
 from playground.protocol.events import dotted
@@ -19,19 +17,23 @@ from playground.session.events import StepRecord, tell
 from playground.session.schedule import why_not
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
-from playground.session.transitions import EditInFlight, MessageAction, Transition, advance
+from playground.session.transitions import (
+    CrashInStep,
+    EditInFlight,
+    MessageAction,
+    SessionAction,
+    Transition,
+    advance,
+)
 from playground.text import commands as c
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, length, line, wrap
 from playground.values import Map, Record, replace
-from playground.views.guards import Guard, GuardResult, guards
-from playground.views.view import down_since, handler, happened, refuses, say
-
-T = TypeVar("T")
-
-INDENT = "    "
+from playground.views.guards import GuardResult
+from playground.views.trace import NESTED, Call, TraceLine, last_condition, listing, source, traced
+from playground.views.view import down_since, happened, refuses, say
 
 NOTHING = "nothing changes"
 
@@ -47,8 +49,7 @@ class Preview(Record):
 
     title    "a1 · Acceptor.promise"
     rule     the handler's docstring, its first sentences
-    code     the lines of the handler, each with: would it run?
-    reasons  for each of these lines what its condition would come to, or ""
+    code     the lines of the handler and of the helpers that it would call
     effects  what would come of it, a text each
     alarms   what it would break, or why it can't be
     refused  the condition that it fails on, if nothing would come of it
@@ -57,8 +58,7 @@ class Preview(Record):
 
     title: str
     rule: str = ""
-    code: tuple[tuple[str, bool], ...] = ()
-    reasons: tuple[str, ...] = ()
+    code: tuple[TraceLine, ...] = ()
     effects: tuple[str, ...] = ()
     alarms: tuple[str, ...] = ()
     refused: str = ""
@@ -115,12 +115,11 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     title = f"{dotted((envelope.dst, *envelope.path))} · {_called(role, kind)}"
     deed = MessageAction("deliver", key)
     why = why_not(state, flight)
-    lines: dict[int, GuardResult] = {}
+    calls: list[Call] = []
     result: Transition | None = None
     alarms: list[str] = []
     try:
-        run = partial(advance, state, deed, session.monitor)
-        result, lines = _traced(run, _code(role, kind), guards(role, kind))
+        result, calls = traced(partial(advance, state, deed, session.monitor))
     except NotEnabled:
         since = down_since(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
         alarms.append(f"it can't arrive: {why}" + (f" since step {since}" if since else ""))
@@ -130,29 +129,14 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         if why:
             alarms.append(f"out of order: {why}")
     event = tell(state, deed, result) if result else None
-    runs = event is not None and not event.rejected
     effects, news = _outcome(event, result) if event and result else ((), ())
-    source, rule, first = _source(role, kind, frozenset(lines), runs)
-    came = lines if runs else {}
-    reasons = tuple(came.get(first + n, GuardResult()).said for n in range(len(source)))
-    returns = {first + n for n, (text, _) in enumerate(source) if text.strip() == "return"}
-    stopped = (
-        _stopped(came, guards(role, kind), returns) if effects == (NOTHING,) else GuardResult()
-    )
-    refused, wants = stopped
+    if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
+        calls = [Call(getattr(role, role.handlers[kind]).__code__)]
+    rule = source(calls[0].code).docstring if calls else ""
+    code = tuple(listing(calls, name_first=False))
+    refused, wants = last_condition(calls[0]) if calls and effects == (NOTHING,) else GuardResult()
     fields = Map((name, value) for name, value in wants.items() if name in kind.names())
-    return Preview(title, rule, source, reasons, effects, (*alarms, *news), refused, fields)
-
-
-def _stopped(
-    came: dict[int, GuardResult], conditions: dict[int, Guard], returns: set[int]
-) -> GuardResult:
-    """The condition after which a handler did nothing more."""
-    ran = [line for line in came if line not in returns]
-    at = next((n for n, line in reversed([*enumerate(ran)]) if came[line].said), None)
-    if at is None or any(line >= ran[at] + conditions[ran[at]].rows for line in ran[at + 1 :]):
-        return GuardResult()
-    return came[ran[at]]
+    return Preview(title, rule, code, effects, (*alarms, *news), refused, fields)
 
 
 def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tuple[str, ...]]:
@@ -177,77 +161,6 @@ def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:
     return f"{role.__name__}.{name}" if name else f"{role.__name__} ignores {kind.__name__}"
 
 
-# ---- which lines would run
-
-
-def _code(role: type[Role], kind: type[ProtocolEvent]) -> CodeType | None:
-    name = role.handlers.get(kind)
-    return getattr(role, name).__code__ if name else None
-
-
-def _traced(
-    run: Callable[[], T], code: CodeType | None, conditions: dict[int, Guard]
-) -> tuple[T, dict[int, GuardResult]]:
-    """What `run` returns, and the lines of `code` that it ran, with what conditions came to."""
-    lines: dict[int, GuardResult] = {}
-
-    def local(frame: FrameType, event: str, _: Any) -> Any:
-        if event == "line":
-            guard = conditions.get(frame.f_lineno)
-            lines[frame.f_lineno] = guard.look(frame) if guard else GuardResult()
-        return local
-
-    def begin(frame: FrameType, _event: str, _: Any) -> Any:
-        return local if frame.f_code is code else None
-
-    other = sys.gettrace()
-    sys.settrace(begin)
-    try:
-        return run(), lines
-    finally:
-        sys.settrace(other)
-
-
-@lru_cache(maxsize=256)
-def _source(
-    role: type[Role], kind: type[ProtocolEvent], ran: frozenset[int], runs: bool
-) -> tuple[tuple[tuple[str, bool], ...], str, int]:
-    """The lines of the handler below its docstring, the docstring, and the number of the first."""
-    lines, first = handler(role, kind)
-    if not lines:
-        return (), "", 0
-    code = textwrap.dedent("".join(lines))
-    function = ast.parse(code).body[0]
-    assert isinstance(function, ast.FunctionDef)
-    body = function.body
-    rule = ast.get_docstring(function) or ""
-    if rule:
-        body = body[1:]
-    text = code.splitlines()
-    if not body:
-        return (), rule, 0
-    shown: list[tuple[str, bool]] = []
-    spans = _spans(body)
-    for number in range(body[0].lineno, len(text) + 1):
-        start, end = spans.get(number, (number, number))
-        does = runs and any(first + n - 1 in ran for n in range(start, end + 1))
-        shown.append((text[number - 1].removeprefix(INDENT), does))
-    return tuple(shown), " ".join(rule.split()), first + body[0].lineno - 1
-
-
-def _spans(body: list[ast.stmt]) -> dict[int, tuple[int, int]]:
-    """For each line the first and the last one of its statement, or of its statement's head."""
-    spans: dict[int, tuple[int, int]] = {}
-    for statement in body:
-        for node in ast.walk(statement):
-            if isinstance(node, ast.stmt):
-                inner = getattr(node, "body", None)
-                end = inner[0].lineno - 1 if inner else node.end_lineno or node.lineno
-                for number in range(node.lineno, end + 1):
-                    spans[number] = node.lineno, end
-    return spans
-
-
 # ---- as lines
 
 
@@ -261,20 +174,30 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
         lines.append(line(("→ ", "now"), (effect, "refusal" if refusal else "")))
     lines += [line(("= ", "dim"), (whole, "strong"))] if whole else []
     lines = [part for cells in lines for part in wrap(cells, columns, indent=2)]
-    for (code, runs), why in zip(found.code, found.reasons, strict=True):
-        mark = ("▸ ", "now") if runs else ("  ", "")
-        told: Line = (mark, (code, "code" if runs else "dim"))
-        reason = (f"   {why}" if why else "", "old")
-        beside = length((*told, reason)) <= columns
-        lines.append(line(*told, reason) if beside else line(*told))
-        if why and not beside:
-            margin = " " * (len(code) - len(code.lstrip()) + 6)
-            lines += wrap(line(margin, (why, "old")), columns, indent=len(margin))
+    lines += _code_lines(found.code, columns)
     if found.rule:
         lines += wrap(line((found.rule, "dim")), columns)
     return [elide_line(cells, columns) for cells in lines]
 
 
-def told_lines(event: StepRecord) -> list[Line]:
-    """A step of the past: its command, and what came of it."""
-    return [line((event.command, "code")), line(happened(event))]
+def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
+    """A condition's result stands beside it if there is room, or else below it."""
+    for text, ran, why in code:
+        cells = line(("▸ ", "now") if ran else "  ", (text, "code" if ran else "dim"))
+        beside = line(*cells, (f"   {why}" if why else "", "old"))
+        if not why or length(beside) <= columns:
+            yield beside
+        else:
+            margin = f"  {text.removesuffix(text.lstrip(NESTED))}    "
+            yield cells
+            yield from wrap(line((margin, "dim"), (why, "old")), columns, indent=len(margin))
+
+
+def past_lines(event: StepRecord, before: State, action: SessionAction, columns: int) -> list[Line]:
+    """Describe a past step: its command, its effects, and the code that it ran."""
+    calls: list[Call] = []
+    if not isinstance(action, CrashInStep):  # its code is that of the step that it cuts short
+        with suppress(CannotStep):  # a nondeterministic handler may fail this time
+            _, calls = traced(partial(advance, before, action, Monitor((), ())))
+    code = (elide_line(cells, columns) for cells in _code_lines(listing(calls), columns))
+    return [line((event.command, "code")), line(happened(event)), *code]

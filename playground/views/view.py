@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Iterable, Sequence
 from operator import is_
 
@@ -459,15 +458,3 @@ def down_since(history: History, pid: Pid) -> int | None:
             break
         since = step
     return since
-
-
-def handler(role: type[Role], event: type[ProtocolEvent]) -> tuple[list[str], int]:
-    """The source of the handler that `event` runs, and the number of its first line; empty if the
-    role ignores it, or if its source can't be had."""
-    name = role.handlers.get(event)
-    if name is None:
-        return [], 0
-    try:
-        return inspect.getsourcelines(getattr(role, name))
-    except OSError:
-        return [], 0

@@ -267,7 +267,7 @@ async def test_no_notice_covers_an_end_as_the_script_says_it_and_what_is_told_is
         await d.press("space")
         await d.command("finish")
         await go_on(d, 3)
-        assert "expected " in d.notices()
+        assert "has diverged" in d.text() and not d.notices()
 
 
 @pytest.mark.parametrize("name", comparisons.names())
@@ -326,6 +326,6 @@ async def test_what_is_pasted_comes_to_the_command_line_of_all_lanes() -> None:
 async def test_a_projector_shows_all_four_stores_and_the_question() -> None:
     async with starting(beside(), (100, 30)) as d:
         await d.press("space", "space")
-        assert "1 ABD" in d.text() and "4 Paxos" in d.text() and "· two" in d.text()
+        assert "1 ABD" in d.text() and "4 Paxos" in d.text() and "pick 1-" in d.text()
         await d.press("space")
         assert "✓ two" in d.text() and "step 2 of 8" in d.text()

@@ -207,7 +207,9 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
         playback = d.play.game.playback
         assert playback is not None
         asked = playback.scenario.step[1].ask
-        assert asked is not None and all(f"· {choice}" in d.text() for choice in asked.choices)
+        assert asked is not None and all(
+            f"{n} {choice}" in d.text() for n, choice in enumerate(asked.choices, 1)
+        )
         assert "space shows the answer" in d.text() and "what m1 would do" in d.text()
         await d.press("space", "3", "up")
         assert "─ step 9 ─" in d.text()

@@ -143,7 +143,7 @@ def test_a_preview_tells_the_change_and_marks_the_lines_that_would_run() -> None
     found = preview(session, m1)
     assert found.title == "a1 · Acceptor.promise"
     assert found.effects == ("promised: (0,none) → (1,p1)", "sends Promise (1,p1) - to p1")
-    ran = [code.strip() for code, runs in found.code if runs]
+    ran = [code.strip() for code, runs, _ in found.code if runs]
     assert ran == [
         "if n >= self.promised:",
         "self.promised = n",

@@ -25,7 +25,7 @@ from playground.views.overview import (
     step_at,
     time_bar,
 )
-from playground.views.preview import told_lines
+from playground.views.preview import COLUMNS, past_lines
 
 KEPT = 1_000
 """How many drawn rows are kept at hand."""
@@ -135,10 +135,12 @@ class SpaceTime(CursorLines):
         self.post_message(self.Zoomed())
         return True
 
-    def told(self) -> tuple[str, list[Line]]:
+    def told(self, columns: int = COLUMNS) -> tuple[str, list[Line]]:
         """What the highlighted row is about: a title, and what there is to say."""
         if self.size_of_row == 1:
-            return f"step {self.step}", told_lines(self.chronicle[self.step].event)
+            event, before = self.chronicle[self.step].event, self.chronicle.state(self.step - 1)
+            action = self._session.history.deed(self.step)
+            return f"step {self.step}", past_lines(event, before, action, columns)
         span = self._span(self.cursor)
         return f"steps {span.first} to {span.last}", span_lines(span, self.lanes.pids)
 

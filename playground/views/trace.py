@@ -1,0 +1,211 @@
+"""The code trace: which lines a step runs, in its handlers and in the helpers that they call."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache
+from pathlib import Path
+from tokenize import TokenError
+from types import CodeType, FrameType
+from typing import Any, NamedTuple, TypeVar
+
+from playground.protocol import Role
+from playground.protocol.roles import acted
+from playground.views.guards import Guard, GuardResult, guards
+
+T = TypeVar("T")
+
+MAX_CALLS, MAX_DEPTH = 60, 6
+"""Calls that are traced in one step, and how deeply they may nest."""
+
+NESTED = "│ "
+
+
+class Source(NamedTuple):
+    """A function's body without its docstring. All keys are line numbers in its file.
+
+    spans: the lines of the statement, or of the head of the block, that a line belongs to.
+    """
+
+    docstring: str
+    lines: dict[int, str]
+    spans: dict[int, range]
+    guards: dict[int, Guard]
+
+
+class TraceLine(NamedTuple):
+    """A line of code, whether it ran, and what its condition evaluated to."""
+
+    text: str
+    ran: bool
+    reason: str = ""
+
+
+@dataclass
+class Call:
+    """One call of a function: the lines that ran, and the last call of each helper by line."""
+
+    code: CodeType
+    pid: str = ""
+    lines: dict[int, GuardResult] = field(default_factory=dict)
+    helpers: dict[tuple[int, CodeType], Call] = field(default_factory=dict)
+    times: int = field(default=1, compare=False)
+    truncated: bool = False
+
+    @property
+    def name(self) -> str:
+        return self.code.co_qualname.rpartition("<locals>.")[2]
+
+
+def traced(run: Callable[[], T]) -> tuple[T, list[Call]]:
+    """Return the result of `run` and the handlers that it called, in order."""
+    tracer, previous = _Tracer(), sys.gettrace()
+    sys.settrace(tracer.enter)
+    try:
+        return run(), tracer.handlers
+    finally:
+        sys.settrace(previous)
+
+
+class _Tracer:
+    def __init__(self) -> None:
+        self.handlers: list[Call] = []
+        self._stack: list[FrameType] = []
+        self._calls: dict[FrameType, Call] = {}
+
+    def enter(self, frame: FrameType, _event: str, _: Any) -> Any:
+        if frame not in self._calls:  # else a generator resumes
+            call = self._helper(frame) if self._stack else self._handler(frame)
+            if call is None:
+                return None
+            self._calls[frame] = call
+        self._stack.append(frame)
+        return self._step
+
+    def _handler(self, frame: FrameType) -> Call | None:
+        caller = frame.f_back
+        if caller is None or caller.f_code is not acted.__code__ or _in_engine(frame):
+            return None
+        if frame.f_code.co_name.startswith("__"):
+            return None
+        self.handlers.append(Call(frame.f_code, caller.f_locals["node"].pid))
+        return self.handlers[-1]
+
+    def _helper(self, frame: FrameType) -> Call | None:
+        caller = self._stack[-1]
+        if not _is_helper(frame, caller):
+            return None
+        parent, site = self._calls[caller], (caller.f_lineno, frame.f_code)
+        if len(self._calls) >= MAX_CALLS or len(self._stack) > MAX_DEPTH:
+            parent.truncated = True
+            return None
+        earlier = parent.helpers.get(site)
+        parent.helpers[site] = Call(frame.f_code, times=earlier.times + 1 if earlier else 1)
+        return parent.helpers[site]
+
+    def _step(self, frame: FrameType, event: str, _: Any) -> Any:
+        if event == "line":
+            guard = source(frame.f_code).guards.get(frame.f_lineno)
+            self._calls[frame].lines[frame.f_lineno] = guard.look(frame) if guard else GuardResult()
+        elif event == "return":
+            self._stack.pop()
+        return self._step
+
+
+def _in_engine(frame: FrameType) -> bool:
+    """Is this the playground's own code? The ready-made roles of the vocabulary are not."""
+    module = frame.f_globals.get("__name__", "")
+    return module == Role.__module__ or (module.startswith("playground.") and not _of_role(frame))
+
+
+def _of_role(frame: FrameType) -> bool:
+    code = frame.f_code
+    method = code.co_argcount > 0 and "." in code.co_qualname
+    return method and isinstance(frame.f_locals.get(code.co_varnames[0]), Role)
+
+
+def _is_helper(frame: FrameType, caller: FrameType) -> bool:
+    """Helpers are the methods of roles, and the functions in the folder of their caller."""
+    if frame.f_code.co_name.startswith(("<", "__")) or _in_engine(frame):
+        return False
+    here, there = (Path(each.f_code.co_filename).parent for each in (frame, caller))
+    return here == there or _of_role(frame)
+
+
+def source(code: CodeType) -> Source:
+    """Return the parsed source of a function; it is empty if the file is not available."""
+    return _source(code, code.co_filename)  # code objects compare equal across files
+
+
+@lru_cache(maxsize=1024)
+def _source(code: CodeType, _file: str) -> Source:
+    try:
+        text, first = inspect.getsourcelines(code)
+        # Dedenting fails on a string with unindented lines; a block around the method does not.
+        tree = ast.parse(("if 1:\n" if text[0][0].isspace() else "\n") + "".join(text))
+        function = next(node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef))
+    except (OSError, SyntaxError, StopIteration, TokenError):
+        return Source("", {}, {}, {})
+    ast.increment_lineno(function, first - 2)
+    docstring = " ".join((ast.get_docstring(function) or "").split())
+    body = function.body[bool(docstring) :]
+    if not body:
+        return Source(docstring, {}, {}, {})
+    margin = text[body[0].lineno - first][: body[0].col_offset]
+    numbers = range(body[0].lineno, first + len(text))
+    lines = {n: text[n - first].rstrip().removeprefix(margin) for n in numbers}
+    spans = {n: range(n, n + 1) for n in numbers} | dict(_spans(body))
+    return Source(docstring, lines, spans, guards(function))
+
+
+def _spans(body: list[ast.stmt]) -> Iterator[tuple[int, range]]:
+    for statement in body:
+        for node in ast.walk(statement):
+            if isinstance(node, ast.stmt):
+                end = node.subject if isinstance(node, ast.Match) else node
+                inner = getattr(node, "body", None)
+                span = range(node.lineno, inner[0].lineno if inner else (end.end_lineno or 0) + 1)
+                yield from ((number, span) for number in span)
+
+
+def listing(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
+    """Return the handlers in full, each helper below the statement that called it."""
+    lines: list[TraceLine] = []
+    for index, call in enumerate(calls):
+        if index or name_first:
+            lines.append(TraceLine(f"{call.pid} · {call.name}", False))
+        lines += _listed(call, [], whole=True)
+    return lines
+
+
+def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[TraceLine]:
+    """Of a helper only the path taken is listed, and only once if it is the same again."""
+    body = source(call.code)
+    ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
+    for number, text in body.lines.items():
+        if whole or number in ran or (text.strip() == "else:" and number + 1 in ran):
+            yield TraceLine(text, number in ran, call.lines.get(number, GuardResult()).said)
+        span = body.spans[number]
+        for (site, _), helper in call.helpers.items():
+            if number == span[-1] and site in span and helper not in shown:
+                shown.append(helper)
+                times = f" (call {helper.times})" if helper.times > 1 else ""
+                yield TraceLine(f"╭ {helper.name}{times}", False)
+                for each in _listed(helper, shown):
+                    yield each._replace(text=NESTED + each.text)
+    if call.truncated:
+        yield TraceLine("(further calls are not traced)", False)
+
+
+def last_condition(call: Call) -> GuardResult:
+    """Return the condition after which a handler did nothing more."""
+    body = source(call.code)
+    ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
+    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].said), None)
+    if at is None or any(n >= ran[at] + body.guards[ran[at]].rows for n in ran[at + 1 :]):
+        return GuardResult()
+    return call.lines[ran[at]]
