@@ -12,7 +12,7 @@ from playground.forms.form import Form
 from playground.forms.message_forms import forge, kinds
 from playground.protocol import Message
 from playground.protocol.roles import variables
-from playground.search.truth import beliefs
+from playground.search.liveness.perfect_detector import beliefs
 from playground.session.session import Session
 from playground.text.commands import CorruptCommand, CrashCommand, RecoverCommand
 from playground.text.errors import BadInput

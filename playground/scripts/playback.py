@@ -210,7 +210,7 @@ class Playback:
             *_, (_, again) = history.skim(taken[0], taken[-1])
             if again.state.world == history.state.world:
                 return
-        from playground.search.behaviour import two_faced
+        from playground.search.packed.behaviour import two_faced
 
         walks = (history.walk(taken[0], taken[-1]) for _ in range(2))
         for (_, one), (_, other) in zip(*walks, strict=True):

@@ -8,17 +8,17 @@ from dataclasses import replace
 
 from playground.core import World
 from playground.protocol import Pid, Property
-from playground.search.behaviour import Behaviour
-from playground.search.breadth_first import Search
-from playground.search.detection import AUTO, Detected, detected
 from playground.search.errors import Asymmetric, SearchError, Unfit, Unlike
+from playground.search.exhaustive.breadth_first import Search
 from playground.search.faults import Faults
-from playground.search.networks import Overflow, Widths
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Overflow, Widths
+from playground.search.packed.space import Space
 from playground.search.proof.prover import Prover
 from playground.search.result import Bounds, Progress, Result
-from playground.search.space import Space
 from playground.search.start import narrowed, refuse_nonsense
-from playground.search.symmetry import Symmetry, members, obstacle
+from playground.search.symmetry.canonical import Symmetry, members, obstacle
+from playground.search.symmetry.detection import AUTO, Detected, detected
 
 
 def run(
@@ -94,7 +94,7 @@ def _symmetry(space: Space, role: str, unlike: set[tuple[Pid, Pid]]) -> tuple[Sy
 
 def _on_arrays() -> type[Search]:
     try:
-        from playground.search.fast import FastSearch
+        from playground.search.exhaustive.fast import FastSearch
     except ImportError as error:
         said = "a fast search needs numpy: pip install 'protocol-playground[fast]'"
         raise SearchError(said) from error

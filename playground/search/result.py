@@ -25,9 +25,9 @@ from playground.core import (
 )
 from playground.core.assumptions import breaches
 from playground.protocol import Property, Verdict
-from playground.search.behaviour import Behaviour
-from playground.search.causality import reordered
 from playground.search.errors import Mismatch, SearchError
+from playground.search.packed.behaviour import Behaviour
+from playground.search.traces.causality import reordered
 
 OFTEN = 20
 """How often a property is asked before it counts as broken: one that draws lots says now this, now

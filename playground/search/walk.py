@@ -10,17 +10,17 @@ from typing import NamedTuple
 
 from playground.core import Action, World
 from playground.protocol import Property
-from playground.search.behaviour import Behaviour
-from playground.search.breadth_first import no_garbage
-from playground.search.checks import Broken, Checks, unseen
 from playground.search.errors import Raised, Stopped
+from playground.search.exhaustive.breadth_first import no_garbage
 from playground.search.faults import Faults
-from playground.search.minimise import shrinking
-from playground.search.networks import Overflow, Widths
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Overflow, Widths
+from playground.search.packed.space import Space
+from playground.search.properties.checks import Broken, Checks, unseen
 from playground.search.result import Bound, Bounds, Minimal, Progress, Result, Violation
-from playground.search.space import Space
 from playground.search.start import narrowed, refuse_nonsense
-from playground.search.trace import actions_of, move_to, the_way
+from playground.search.traces.minimise import shrinking
+from playground.search.traces.trace import actions_of, move_to, the_way
 
 STEPS = 200
 """How long a walk is, at most, if nobody says."""

@@ -14,7 +14,7 @@ from playground.core.network import Link
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.events import Path, dotted
 from playground.protocol.roles import layer_at, place_of
-from playground.search.truth import beliefs
+from playground.search.liveness.perfect_detector import beliefs
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c

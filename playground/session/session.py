@@ -21,7 +21,7 @@ from playground.core import (
 from playground.core.monitor import Monitor
 from playground.core.step import started
 from playground.protocol import Map, Model, Property
-from playground.search.truth import truth
+from playground.search.liveness.perfect_detector import truth
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, tell

@@ -24,11 +24,11 @@ from playground.core import (
 from playground.core.crash_bounds import total
 from playground.protocol import Property
 from playground.protocol.observations import NodeStep
-from playground.search.coverage import Line, never_forged, never_run, never_taken
 from playground.search.engine import run
 from playground.search.errors import Raised, SearchError
+from playground.search.exhaustive.coverage import Line, never_forged, never_run, never_taken
 from playground.search.faults import Faults
-from playground.search.goals import hopeless
+from playground.search.liveness.goals import hopeless
 from playground.search.result import Bounds, Progress, Result, Violation, together
 from playground.search.valency import Valence, valency
 from playground.search.walk import walk

@@ -12,7 +12,7 @@ from playground.protocol import Input
 from playground.protocol.detector import Appoint
 from playground.protocol.services import Call
 from playground.search import Faults, search
-from playground.search.truth import beliefs
+from playground.search.liveness.perfect_detector import beliefs
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs

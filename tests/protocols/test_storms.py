@@ -16,7 +16,7 @@ from playground.core import Ask, Fire, NotEnabled, Recover
 from playground.core.programs import client, next_inputs
 from playground.protocol import Pid
 from playground.scripts.save import script
-from playground.search.truth import beliefs
+from playground.search.liveness.perfect_detector import beliefs
 from playground.session.schedule import drawn, ripe, when_idle, why_not
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, Verb

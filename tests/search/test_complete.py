@@ -17,7 +17,8 @@ from playground.protocol import (
     stable,
     upon,
 )
-from playground.search import Faults, breadth_first, search
+from playground.search import Faults, search
+from playground.search.exhaustive import breadth_first
 
 
 class Order(Message):

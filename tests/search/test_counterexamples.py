@@ -14,11 +14,11 @@ from playground.core import Action, Ask, Deliver, Drop, Duplicate, World, begin,
 from playground.protocol import System, Verdict, always
 from playground.protocol.consensus import Propose
 from playground.protocol.registers import Read, Write
-from playground.search.causality import causes, reordered
 from playground.search.engine import run
 from playground.search.faults import Faults
-from playground.search.minimise import breaking, shrinking
 from playground.search.result import Result, Violation
+from playground.search.traces.causality import causes, reordered
+from playground.search.traces.minimise import breaking, shrinking
 from playground.search.walk import walk
 from playground.session_search.find import hunt
 from playground.session_search.search_inputs import asks

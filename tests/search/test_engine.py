@@ -36,13 +36,13 @@ from playground.protocol.consensus import Propose
 from playground.protocol.events import Crashed, Event
 from playground.protocol.observations import Trace, trace, traces
 from playground.protocol.registers import Put, Write, Written, operations
-from playground.search import behaviour
-from playground.search.behaviour import Behaviour
 from playground.search.engine import run
 from playground.search.faults import Faults
-from playground.search.networks import Widths
+from playground.search.packed import behaviour
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Widths
+from playground.search.packed.space import Space
 from playground.search.result import Bounds, Result
-from playground.search.space import Space
 from protocols.commit.two_phase_commit import Decision
 from protocols.leases.lease_service import Acquire
 from tests.search import models

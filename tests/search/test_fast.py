@@ -11,7 +11,7 @@ from playground.core import step
 from playground.protocol import System, Verdict, between
 from playground.search import Bounds, Faults, SearchError, engine, search
 from playground.search.engine import run
-from playground.search.networks import Widths
+from playground.search.packed.networks import Widths
 from playground.search.result import Result
 from tests.search import models
 from tests.search.models import agreement, consistent, paxos, two_phase
@@ -19,8 +19,8 @@ from tests.search.test_engine import INSTANCES
 
 np = pytest.importorskip("numpy")
 
-from playground.search import fast  # noqa: E402 - only where there is numpy
-from playground.search.vectors import Lookup, Numbers, digest  # noqa: E402
+from playground.search.exhaustive import fast  # noqa: E402 - only where there is numpy
+from playground.search.exhaustive.vectors import Lookup, Numbers, digest  # noqa: E402
 
 UNFIT = ("fifo", "flooding", "generals", "lease", "heartbeats", "omega")
 
@@ -112,7 +112,7 @@ def test_chunks_make_no_difference(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_where_nothing_comes_up_again_the_exact_search_takes_over(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("playground.search.behaviour.FRUITLESS", 50)
+    monkeypatch.setattr("playground.search.packed.behaviour.FRUITLESS", 50)
     result = run(models.log(5), [], fast=True)
     assert result.states == 326 and result.odds is None
     assert "about as many states" in result.unfit

@@ -10,8 +10,8 @@ from playground.core import World, step
 from playground.core.ranks import canonical
 from playground.protocol import Instant, System, Verdict, eventually
 from playground.search.faults import Faults
-from playground.search.goals import dead_end, hopeless
-from playground.search.livelock import livelock
+from playground.search.liveness.goals import dead_end, hopeless
+from playground.search.liveness.livelock import livelock
 from playground.search.result import Bounds
 from playground.search.valency import valency
 from playground.session.session import Session

@@ -12,8 +12,9 @@ from playground.cli.scaffold import echo
 from playground.core import HandlerFailed, begin, step
 from playground.protocol import System, Verdict, always
 from playground.protocol.consensus import Propose
-from playground.search import Bounds, Faults, Progress, SearchError, breadth_first, search
+from playground.search import Bounds, Faults, Progress, SearchError, search
 from playground.search.errors import Raised, Stopped
+from playground.search.exhaustive import breadth_first
 from protocols.consensus import omega_consensus, paxos
 from protocols.detectors import scripted
 from protocols.registers import abd_atomic

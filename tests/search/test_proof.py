@@ -10,12 +10,13 @@ import pytest
 from docs import bugs
 from playground.catalog.searched import searched
 from playground.protocol import Instant, Property, Role
-from playground.search import Bounds, Faults, breadth_first, search
-from playground.search.behaviour import Behaviour
-from playground.search.networks import Widths
+from playground.search import Bounds, Faults, search
+from playground.search.exhaustive import breadth_first
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Widths
+from playground.search.packed.space import Space
 from playground.search.proof import effort, prover
 from playground.search.proof.prover import Prover
-from playground.search.space import Space
 from playground.session_search import find
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions

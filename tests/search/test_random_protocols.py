@@ -28,11 +28,11 @@ from playground.protocol import (
     upon,
 )
 from playground.search import Bounds, Faults
-from playground.search.behaviour import Behaviour
 from playground.search.engine import run
-from playground.search.networks import Widths
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Widths
+from playground.search.packed.space import Space
 from playground.search.proof.prover import Prover
-from playground.search.space import Space
 
 MOST = 1_500
 """Worlds of one protocol that are compared."""

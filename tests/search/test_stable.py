@@ -6,7 +6,7 @@ from fractions import Fraction
 
 import pytest
 
-from playground.search.stable import stable
+from playground.search.stable_text import stable
 
 
 @pytest.mark.parametrize(("one", "other"), [(-1, -2), (0, 2**61 - 1), (0.5, 0.25), ("1", 1)])

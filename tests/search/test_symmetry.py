@@ -51,7 +51,7 @@ def test_the_clock_is_watched_while_properties_are_asked_under_other_names() -> 
 
 
 def test_a_large_group_is_only_sampled(monkeypatch) -> None:
-    monkeypatch.setattr("playground.search.symmetry.SAMPLES", 100)
+    monkeypatch.setattr("playground.search.symmetry.canonical.SAMPLES", 100)
     asked = []
     p = always()(lambda system: not asked.append(consistent(system)))
     result = run(two_phase(5), [p], copies=True, symmetry="ResourceManager")

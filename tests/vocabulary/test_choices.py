@@ -25,7 +25,7 @@ from playground.scripts.save import script
 from playground.scripts.simulate import Plan, simulate
 from playground.search.engine import run
 from playground.search.faults import Faults
-from playground.search.livelock import livelock
+from playground.search.liveness.livelock import livelock
 from playground.search.result import Bounds
 from playground.session.session import Session
 from playground.session_search.find import valence, way_to

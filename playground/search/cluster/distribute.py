@@ -10,12 +10,12 @@ from types import ModuleType
 
 from playground.core import World
 from playground.protocol import Property
-from playground.search.behaviour import Behaviour
 from playground.search.cluster.job import Job, Load, nothing
 from playground.search.cluster.reach import Cluster, Future
 from playground.search.cluster.share import Findings, Share, carry_out, listen, received
 from playground.search.errors import Stopped
 from playground.search.faults import Faults
+from playground.search.packed.behaviour import Behaviour
 from playground.search.result import Bound, Bounds, Progress, Result, Violation, together
 from playground.search.start import narrowed, refuse_nonsense
 

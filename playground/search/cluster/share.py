@@ -12,11 +12,11 @@ from typing import NamedTuple
 from playground.core import Action
 from playground.protocol import Instant, Message, Role
 from playground.protocol.events import Event
-from playground.search.behaviour import Behaviour, Body
 from playground.search.cluster.job import Job, opened
-from playground.search.coverage import MANY
 from playground.search.engine import run
 from playground.search.errors import Raised, SearchError, Stopped
+from playground.search.exhaustive.coverage import MANY
+from playground.search.packed.behaviour import Behaviour, Body
 from playground.search.result import Bounds, Minimal, Progress, Result
 from playground.search.walk import walk
 

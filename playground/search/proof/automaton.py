@@ -9,10 +9,10 @@ from typing import NamedTuple
 from playground.core import Action, Crash, Envelope
 from playground.protocol import Signed
 from playground.search.errors import Unfit
-from playground.search.networks import Move, Traces
+from playground.search.packed.networks import Move, Traces
+from playground.search.packed.space import Space
 from playground.search.proof.effort import CALL, STATE, Effort
 from playground.search.proof.messages import Messages
-from playground.search.space import Space
 
 States = frozenset[int]
 """Of one node: each is a packed world without messages, histories and other nodes."""

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from functools import cache
 from operator import add, le, sub
 
-from playground.search.space import Space
+from playground.search.packed.space import Space
 
 Spent = tuple[int, ...]
 """Crashes, timers and so on: a number for each budget of the search."""

@@ -9,11 +9,11 @@ from typing import NamedTuple
 
 from playground.protocol import Property
 from playground.search.errors import Unfit
-from playground.search.gaze import Gaze
+from playground.search.packed.space import Space
 from playground.search.proof.automaton import Automaton, Closure, States
 from playground.search.proof.budgets import Budgets, Spent
 from playground.search.proof.effort import CALL, STATE, Effort
-from playground.search.space import Space
+from playground.search.properties.read_sets import Gaze
 
 
 class Look(NamedTuple):

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from playground.core import Envelope, World
 from playground.protocol import Signed
-from playground.search.forgeries import Forgery
+from playground.search.packed.forgeries import Forgery
 from playground.values import replace
 
 

@@ -8,16 +8,16 @@ from dataclasses import replace
 from playground.core import Ask
 from playground.core.crash_bounds import total
 from playground.protocol import Property
-from playground.search.behaviour import Behaviour
-from playground.search.checks import unseen
 from playground.search.errors import SearchError, Unfit
-from playground.search.networks import Widths
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Widths
+from playground.search.packed.space import Space
 from playground.search.proof.asynchronous import Asynchronous
 from playground.search.proof.effort import CALL, Effort, Pause
 from playground.search.proof.regions import Regions
 from playground.search.proof.rounds import Rounds
+from playground.search.properties.checks import unseen
 from playground.search.result import Result
-from playground.search.space import Space
 
 HEAD_START = 1_500_000
 """The work that a proof may do before the search goes on: about a second."""

@@ -8,13 +8,13 @@ from typing import NoReturn
 
 from playground.protocol import Property
 from playground.search.errors import Unfit
-from playground.search.forgeries import Forgery
+from playground.search.packed.forgeries import Forgery
+from playground.search.packed.space import Space
 from playground.search.proof.automaton import Automaton, Closure
 from playground.search.proof.budgets import Budgets
 from playground.search.proof.effort import REGION, Effort
 from playground.search.proof.judge import RegionJudge
 from playground.search.proof.messages import Messages
-from playground.search.space import Space
 
 # Bytes, measured roughly.
 OF_REGION = 700

@@ -8,7 +8,7 @@ from functools import cache
 from itertools import product
 
 from playground.search.errors import Unfit
-from playground.search.networks import Traces
+from playground.search.packed.networks import Traces
 from playground.search.proof.automaton import Automaton, Closure, Exit, States
 from playground.search.proof.budgets import Spent
 from playground.search.proof.effort import CALL, STATE

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from playground.core import Elapse
 from playground.protocol import Instant, Pid
-from playground.search.layout import Layout
-from playground.search.networks import Move
+from playground.search.packed.layout import Layout
+from playground.search.packed.networks import Move
 
 
 class Spans:

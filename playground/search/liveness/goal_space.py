@@ -10,11 +10,11 @@ from playground.core.assumptions import counted
 from playground.protocol import Pid
 from playground.protocol.detector import Detector
 from playground.protocol.roles import stack
-from playground.search.behaviour import Behaviour
 from playground.search.faults import Faults
-from playground.search.networks import Move, Situations, Steps, Table, Widths
-from playground.search.space import Space
-from playground.search.truth import beliefs, facts
+from playground.search.liveness.perfect_detector import beliefs, facts
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
+from playground.search.packed.space import Space
 
 HARMLESS = Deliver | Fire | Ask | Recover | Tick | Elapse
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 
 from playground.core import Action, Deliver, Duplicate, Envelope, World, step
-from playground.search.causality import reordered
 from playground.search.errors import Mismatch, Raised
-from playground.search.networks import Move, Seen
-from playground.search.space import Space
+from playground.search.packed.networks import Move, Seen
+from playground.search.packed.space import Space
+from playground.search.traces.causality import reordered
 
 
 def trace_back(

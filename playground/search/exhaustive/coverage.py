@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from playground.protocol import Message, Role
 from playground.protocol.roles import kinds
-from playground.search.behaviour import Behaviour
+from playground.search.packed.behaviour import Behaviour
 
 MANY = 20_000
 """More reactions than this are not run again to see which lines they take."""

@@ -8,9 +8,9 @@ from typing import NamedTuple
 from playground.protocol import Property, Verdict
 from playground.protocol.observations import F, InFlight, Observation, Trace
 from playground.search.errors import Asymmetric
-from playground.search.gaze import Verdicts
-from playground.search.networks import Move, Situations, Steps, Table
-from playground.search.space import Space
+from playground.search.packed.networks import Move, Situations, Steps, Table
+from playground.search.packed.space import Space
+from playground.search.properties.read_sets import Verdicts
 
 
 class Broken(NamedTuple):

@@ -11,18 +11,18 @@ from playground.core import World
 from playground.core.assumptions import bearable, counted
 from playground.core.crash_bounds import total
 from playground.protocol import Clash, Property
-from playground.search.beginnings import Beginning, begun
-from playground.search.behaviour import Behaviour
-from playground.search.breadth_first import Search
-from playground.search.checks import Broken
+from playground.search.exhaustive.breadth_first import Search
 from playground.search.faults import Faults
-from playground.search.livelock import LONG, livelock
-from playground.search.networks import Move, Overflow, Widths
-from playground.search.prospects import Prospects
+from playground.search.liveness.goal_space import Prospects
+from playground.search.liveness.initial_states import Beginning, begun
+from playground.search.liveness.livelock import LONG, livelock
+from playground.search.liveness.rank_shifts import Shifts
+from playground.search.packed.behaviour import Behaviour
+from playground.search.packed.networks import Move, Overflow, Widths
+from playground.search.properties.checks import Broken
 from playground.search.result import Bounds, Progress, Result, Violation
-from playground.search.shifts import Shifts
 from playground.search.start import narrowed, refuse_nonsense
-from playground.search.trace import path
+from playground.search.traces.trace import path
 
 CIRCLES = 5.0
 """The time that is given to a search for circles is such a part of all, and at most a second until

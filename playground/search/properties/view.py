@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
 from playground.search.errors import SearchError
-from playground.search.space import Space
+from playground.search.packed.space import Space
 
 R = TypeVar("R", bound=Role)
 

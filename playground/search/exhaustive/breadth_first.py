@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING
 
 from playground.core import NotEnabled
 from playground.protocol import Property
-from playground.search.checks import Broken, Checks, unseen
 from playground.search.errors import Asymmetric, Mismatch, Raised, Stopped
-from playground.search.networks import Move, Overflow, Seen
+from playground.search.packed.networks import Move, Overflow, Seen
+from playground.search.packed.space import Space
+from playground.search.properties.checks import Broken, Checks, unseen
 from playground.search.result import Bound, Bounds, Outcome, Progress, Result, Violation
-from playground.search.space import Space
-from playground.search.symmetry import Symmetry
-from playground.search.trace import actions_of, path, trace_back, with_copies
+from playground.search.symmetry.canonical import Symmetry
+from playground.search.traces.trace import actions_of, path, trace_back, with_copies
 
 if TYPE_CHECKING:
     from playground.search.proof.prover import Prover

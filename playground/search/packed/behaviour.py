@@ -34,8 +34,8 @@ from playground.protocol.events import Indicate, Request
 from playground.protocol.observations import NodeStep, Observation, Trace
 from playground.protocol.roles import stack
 from playground.search.errors import Raised, SearchError
-from playground.search.fields import Facts
-from playground.search.networks import Traces
+from playground.search.packed.fields import Facts
+from playground.search.packed.networks import Traces
 from playground.values import Map
 from playground.values import replace as replace_record
 

@@ -17,13 +17,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from playground.search.breadth_first import Search
-from playground.search.checks import Broken, Checks
 from playground.search.errors import Mismatch, Raised, Unfit
-from playground.search.networks import Grown, Move, Overflow, PackedBag, Situations, Table
-from playground.search.space import Space
-from playground.search.trace import move_to, trace_back
-from playground.search.vectors import (
+from playground.search.exhaustive.breadth_first import Search
+from playground.search.exhaustive.vectors import (
     Indices,
     Lookup,
     Numbers,
@@ -35,6 +31,10 @@ from playground.search.vectors import (
     split,
     widened,
 )
+from playground.search.packed.networks import Grown, Move, Overflow, PackedBag, Situations, Table
+from playground.search.packed.space import Space
+from playground.search.properties.checks import Broken, Checks
+from playground.search.traces.trace import move_to, trace_back
 
 CHUNK = 1 << 15
 """Worlds that are taken a step further together."""

@@ -21,14 +21,14 @@ from playground.core import (
 from playground.core.crash_bounds import budget_of
 from playground.core.room import first_overfull
 from playground.protocol import Pid, Signed, Timer
-from playground.search.behaviour import Behaviour, Body, Reaction
 from playground.search.errors import Raised
 from playground.search.faults import Faults
-from playground.search.forgeries import forged, forgery
-from playground.search.layout import Layout
-from playground.search.networks import Move, Situations, Steps, Table, Widths
-from playground.search.spans import Spans
-from playground.search.stable import stable
+from playground.search.packed.behaviour import Behaviour, Body, Reaction
+from playground.search.packed.forgeries import forged, forgery
+from playground.search.packed.layout import Layout
+from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
+from playground.search.packed.time_steps import Spans
+from playground.search.stable_text import stable
 
 TOGETHER = 50_000
 """More pairs of situations than this are not remembered as pairs."""

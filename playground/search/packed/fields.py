@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.search.networks import Bits, Overflow
+from playground.search.packed.networks import Bits, Overflow
 
 Facts = tuple[frozenset[Any], ...]
 """What was seen: one set for each observation, and one of signatures."""

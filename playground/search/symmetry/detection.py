@@ -9,17 +9,17 @@ from itertools import pairwise
 from playground.core import Action, Forge
 from playground.core.crash_bounds import budget_of
 from playground.protocol import Instant, Pid
-from playground.search.behaviour import Reaction
 from playground.search.errors import Raised, Unlike
-from playground.search.renaming import (
+from playground.search.packed.behaviour import Reaction
+from playground.search.packed.space import Space
+from playground.search.symmetry.canonical import SMALL, Symmetry, clients
+from playground.search.symmetry.renaming import (
     Names,
     renamed,
     renamed_action,
     renamed_body,
     renamed_envelope,
 )
-from playground.search.space import Space
-from playground.search.symmetry import SMALL, Symmetry, clients
 
 AUTO = "auto"
 """Instead of a role: the largest group of nodes that behave alike."""

@@ -12,11 +12,12 @@ from playground.core.crash_bounds import budgets as crash_budgets
 from playground.core.world import moving
 from playground.protocol import Instant, Pid, Role
 from playground.protocol.roles import kinds
-from playground.search.behaviour import Behaviour, Body
 from playground.search.errors import SearchError
 from playground.search.faults import Faults
-from playground.search.fields import Facts, Field, Ghost
-from playground.search.networks import (
+from playground.search.packed.behaviour import Behaviour, Body
+from playground.search.packed.fields import Facts, Field, Ghost
+from playground.search.packed.history import Story, Telling
+from playground.search.packed.networks import (
     Bits,
     Grown,
     Once,
@@ -26,7 +27,6 @@ from playground.search.networks import (
     Traces,
     Widths,
 )
-from playground.search.story import Story, Telling
 from playground.values import Map
 
 BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts")

@@ -10,10 +10,10 @@ from typing import Any
 from playground.protocol import Property, Verdict
 from playground.protocol.observations import Observation, Trace
 from playground.protocol.roles import stack
-from playground.search.behaviour import Behaviour, Body
-from playground.search.fields import Facts
-from playground.search.space import Space
-from playground.search.view import ALL, ANY, CLOCK, DOWN, Field, View, asked, watching
+from playground.search.packed.behaviour import Behaviour, Body
+from playground.search.packed.fields import Facts
+from playground.search.packed.space import Space
+from playground.search.properties.view import ALL, ANY, CLOCK, DOWN, Field, View, asked, watching
 
 
 class Gaze:

@@ -8,7 +8,7 @@ from typing import Any
 from playground.core import Envelope
 from playground.protocol import Pid
 from playground.protocol.observations import Trace
-from playground.search.networks import (
+from playground.search.packed.networks import (
     Bits,
     Grown,
     Move,

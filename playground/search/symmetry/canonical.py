@@ -24,16 +24,16 @@ from playground.core.crash_bounds import members as nodes_of
 from playground.protocol import Pid
 from playground.protocol.roles import stack, variables
 from playground.search.errors import Mismatch, SearchError, Unlike
-from playground.search.networks import Move, PackedBag, Seen, Table
-from playground.search.renaming import (
+from playground.search.packed.history import Telling
+from playground.search.packed.networks import Move, PackedBag, Seen, Table
+from playground.search.packed.space import Space
+from playground.search.symmetry.renaming import (
     Names,
     renamed,
     renamed_action,
     renamed_body,
     renamed_envelope,
 )
-from playground.search.space import Space
-from playground.search.story import Telling
 from playground.values import text
 
 

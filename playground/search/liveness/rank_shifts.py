@@ -7,8 +7,8 @@ from collections.abc import Collection
 from math import lcm
 
 from playground.core.ranks import shifted
-from playground.search.networks import Seen
-from playground.search.space import Space
+from playground.search.packed.networks import Seen
+from playground.search.packed.space import Space
 
 DEEP = 24
 """Steps after which worlds are compared.  That is slow, and early ones hardly repeat."""

@@ -1,0 +1,1 @@
+"""Breadth-first exploration, on integers or on numpy arrays."""

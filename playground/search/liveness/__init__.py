@@ -1,0 +1,1 @@
+"""Searches for dead ends and livelocks."""

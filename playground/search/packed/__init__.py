@@ -1,0 +1,1 @@
+"""Worlds packed into integers, and the transitions between them."""

@@ -1,0 +1,1 @@
+"""Evaluation of properties on packed worlds, cached by what each property reads."""

@@ -1,0 +1,1 @@
+"""Symmetry reduction over interchangeable nodes."""

@@ -1,0 +1,1 @@
+"""Counterexamples: reconstruction, minimisation and causal ordering."""
