@@ -46,7 +46,7 @@ class Call(Input):
     value: Value = None
 
 
-@answers(Call, text="answered {result}")
+@answers(Call, text="completed, returned {result}")
 class Returned(Decision):
     """It is done; None if there is nothing else to say."""
 

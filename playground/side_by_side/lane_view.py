@@ -143,4 +143,6 @@ def _asked(seat: Seat) -> Line:
 def lane_remark(session: Session) -> str:
     """What is in flight, and what was done that the theory does not assume."""
     outside = ", ".join(session.outside())
-    return f"{len(session.state.flights)} in flight" + (f" · outside: {outside}" if outside else "")
+    return f"{len(session.state.flights)} in flight" + (
+        f" · outside the model: {outside}" if outside else ""
+    )

@@ -10,7 +10,7 @@ from playground.session.verdicts import Word
 from playground.side_by_side.compare import SideBySide
 from playground.side_by_side.lane_view import TAGS
 from playground.side_by_side.partition_status import phases
-from playground.text.styled_text import Line, line
+from playground.text.styled_text import Line, line, pad, visible, width
 from playground.views.view import SIGNS
 
 
@@ -50,6 +50,27 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
             for name in _in_order(verdicts)
         ],
     )
+
+
+def availability_lines(side_by_side: SideBySide, columns: int) -> list[Line]:
+    """Tabulate availability and consistency, a row for each store; [] for other protocols."""
+    table = verdict_table(side_by_side)
+    if not table.about:
+        return []
+    legend = "Available? Consistent?"
+    names = [f"{number} {visible(name)}" for number, name in enumerate(side_by_side.sessions, 1)]
+    each = max(len("A✓ C✓"), *(width(phase) for phase, _, _ in table.rows)) + 2
+    recent = table.rows[-max((columns - len(legend)) // each, 1) :]
+    first = min(max(map(width, (legend, *names))), columns - each * len(recent))
+    head = pad(legend, first) + "".join(pad(f"  {phase}", each) for phase, _, _ in recent)
+    lines = [line((head, "dim"))]
+    for index, name in enumerate(names):
+        row = line((pad(name, first), "strong"))
+        for _, cells, _ in recent:
+            (available, a_tag), _, (consistent, c_tag) = cells[index]
+            row += line((f"  A{available}", a_tag), (pad(f" C{consistent}", each - 4), c_tag))
+        lines.append(row)
+    return lines
 
 
 def _in_order(tables: Iterable[Mapping[str, object]]) -> list[str]:

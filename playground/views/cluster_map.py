@@ -9,7 +9,7 @@ from typing import NamedTuple
 from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.text.elision import elide
-from playground.text.styled_text import Cell, Line, line, merged, width
+from playground.text.styled_text import Cell, Line, line, merged, pad, width
 from playground.views.view import NodeView
 
 WALL: Cell = ("┃", "bad")
@@ -94,9 +94,8 @@ class ClusterMap:
             texts = f"{sign} {pid}", words[0], detail if width(detail) <= inner else words[1]
             tags = tag or ("now" if pid in moved else "name"), tag, tag or "dim"
             for cells, text, look in zip(grid[boxed:], texts, tags, strict=False):
-                centred = (" " * ((inner - width(text)) // 2) + text) + " " * inner
-                filled = centred[: len(centred) - width(centred) + inner]
-                _put(cells, span.start + boxed, filled, f"on {look}" if tag else look)
+                centred = " " * ((inner - width(text)) // 2) + text
+                _put(cells, span.start + boxed, pad(centred, inner), f"on {look}" if tag else look)
         targets = [(span, pid) for pid, span in self._spans.items()]
         return [Row(line(*merged(cells)), targets) for cells in grid]
 

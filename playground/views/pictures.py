@@ -49,12 +49,12 @@ def is_cut(lines: Iterable[Line]) -> bool:
 
 
 def unfolded(pictures: Drawings, columns: int) -> Drawings:
-    """With logs that are too wide cut into several tables, so that every slot is shown."""
+    """Split each table that is too wide into several, so that every column is shown."""
     return [(part, then) for now, then in pictures for part in _parts(now, columns)]
 
 
 def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
-    if not (isinstance(drawing, Table) and _numbered(drawing.head)):
+    if not (isinstance(drawing, Table) and drawing.rows):
         return [drawing]
     table = [drawing.head, *drawing.rows]
     names, *slots = (max(width(text_of(c)) for c in each) + 2 for each in zip(*table, strict=True))
@@ -152,8 +152,10 @@ def _table(now: Table, then: Table, columns: int) -> Iterator[Line]:
     extras = [now.head.index(name) for name in now.extras if name in now.head[1:]]
     widths, left_out = _fitting(table, columns, extras)
     for y, row in enumerate(grid):
-        cells = ((f"{pad(row[x][0], w)} ", row[x][1]) for x, w in widths.items())
-        yield line(*cells, (f" … {left_out} more" if left_out and not y else "", "dim"))
+        cells = [(f"{pad(row[x][0], w)} ", row[x][1]) for x, w in widths.items()]
+        if left_out and not y:
+            cells[-1] = f"{cells[-1][0].rstrip()}  … {left_out} more", "dim"
+        yield line(*cells)
 
 
 def _name(row: Sequence[Any]) -> str:
@@ -174,24 +176,30 @@ def _fitting(
     table: Sequence[Sequence[Cell]], columns: int, extras: Iterable[int]
 ) -> tuple[dict[int, int], int]:
     """The width of each column that is shown, and how many find no room.  Extras give way
-    first, then the widest.  Of numbered columns, the slots of a log, fewer are shown instead: the
-    wrong ones, the new ones, and the last."""
+    first, then the widest; the names and the last column, usually the result, always stay.  Of the
+    slots of a log fewer are shown instead: the wrong ones, the new ones, and the last."""
     widths = {x: max(width(text) for text, _ in column) for x, column in enumerate(table)}
     for x in extras:
         if _total(widths.values()) > columns:
             widths.pop(x, None)
     order = [*widths]
+    result = order[-1]
     numbered = _numbered([column[0][0] for column in table])
     if _total(min(w, SLOT if numbered else NARROW) for w in widths.values()) > columns:
         if numbered:
             order.sort(key=lambda x: (x == 0, *_urgency(table[x]), x), reverse=True)
+        else:
+            order.sort(key=lambda x: x not in (0, result))
+        # The count of omitted columns begins in the padding of the last heading.
+        padding = min((widths[x] - width(table[x][0][0]) for x in order[1:]), default=0)
+        ending = max(ENDING - padding * numbered, 0)
         ends = accumulate(widths[x] + 1 for x in order)
-        count = max(1 + numbered, sum(end <= columns - ENDING for end in ends))
-        columns -= ENDING * (count < len(order))
+        count = max(min(2, len(order)), sum(end <= columns - ending for end in ends))
+        columns -= ending * (count < len(order))
         widths = {x: widths[x] for x in sorted(order[:count])}
     while _total(widths.values()) > columns and max(widths.values()) > NARROW:
         wide = (x for x in widths if widths[x] > NARROW)
-        widths[max(wide, key=lambda x: widths[x] if x else widths[x] / 2)] -= 1  # names count more
+        widths[max(wide, key=lambda x: widths[x] / (2 if x in (0, result) else 1))] -= 1
     return widths, len(order) - len(widths)
 
 

@@ -80,7 +80,7 @@ def _reply(output: Output, pids: list[Pid]) -> str:
     rule = reply_rule(output)
     if rule and rule.text:
         values = zip(output.names(), output, strict=True)
-        labels = {name: "(no value)" if v is None else describe(v) for name, v in values}
+        labels = {name: "nothing" if v is None else describe(v) for name, v in values}
         text = visible(rule.text.format_map(labels))
     else:
         name = type(output).__name__

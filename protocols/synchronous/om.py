@@ -179,7 +179,7 @@ def who_told_whom(system: System) -> Table:
     rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
     framed = any(isinstance(cell, Cell) for cell in cells.values())
     note = f"[ ]: not what came from {commander}" if framed else ""
-    return Table(head, rows, note, extras=["decides"])
+    return Table(head, rows, note)
 
 
 @showpiece(first=["corrupt c two_faced"])

@@ -80,7 +80,7 @@ def goals(screen: Screen[None]) -> list[Goal]:
     found = [Goal(region, action) for region, action in tabs.places()]
     for index, node in enumerate(screen.query_one(Nodes).panes):
         found.append(Goal(_seen(node), f"node({index})"))
-    panes = ("queue", "effect", "story", "diagram", "log")
+    panes = ("queue", "effect", "story", "diagram", "log", "picture", "cluster")
     found += [Goal(_seen(screen.query_one(f"#{name}")), f"panel('{name}')") for name in panes]
     found.append(Goal(_seen(screen.query_one("#verdicts")), "properties"))
     return [goal for goal in found if goal.region]

@@ -27,6 +27,11 @@ else:
 class MessageGestures(Part):
     """What is done to messages."""
 
+    def _queue(self) -> Queue:
+        """Return the queue, which must be visible when a key acts on it."""
+        self.play.panes.show_queue()
+        return self.play.query_one(Queue)
+
     def _flight(self) -> InFlightMessage | None:
         flight = self.pane(Queue).flight
         if flight is None:

@@ -86,7 +86,7 @@ class ScriptGestures(Part):
         """Into sight, if another pane has the screen: nobody is to answer what they have not
         read."""
         if self.play.query_one("#story", Prose).hidden:
-            self.play.panes.go_to("story")
+            self.play.panes.show("story")
 
     def _next_failed(self, first: int, wrong: str) -> None:
         left = self.play.game.left is not None

@@ -148,7 +148,7 @@ class ViewGestures(Part):
             self.play.notice(f"only the first {COUNTED:,} steps have clocks")
 
     def action_log(self) -> None:
-        self.play.toggle_class("-log")
+        self.play.panes.toggle_log()
 
     def action_lecture(self) -> None:
         """Large, and with a presenter's keys; when that is left, everything is as it is there."""

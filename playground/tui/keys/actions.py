@@ -70,9 +70,9 @@ PLAY: tuple[UserAction, ...] = (
                "Back to where you left the script."),
     UserAction("script.next_one", "app.following", "N", "next one", "What follows in a course.", 3),
     UserAction("message.deliver", "deliver", "enter", "deliver", "It arrives.", 100),
-    UserAction("message.drop", "drop", "x", "drop", "It is lost.", 70),
+    UserAction("message.drop", "drop", "x", "drop", "It is lost.", 85),
     UserAction("message.duplicate", "duplicate", "d", "duplicate",
-               "One more copy of it is under way.", 40),
+               "One more copy of it is under way.", 84),
     UserAction("message.hold", "hold", "h", "hold", "Schedules pass over it; again: let go.", 20),
     UserAction("message.filter", "filter", "slash", "filter",
                "Show only the messages that match.", 11),
@@ -85,7 +85,7 @@ PLAY: tuple[UserAction, ...] = (
     UserAction("message.show_all", "whole_queue", "escape", "show all",
                "No filter, fold or marks."),
     UserAction("message.edit", "edit", "e", "edit", "Change what it says.", 35),
-    UserAction("message.forge", "forge", "f", "forge", "Make up a message that nobody sent.", 60),
+    UserAction("message.forge", "forge", "f", "forge", "Make up a message that nobody sent.", 66),
     UserAction("message.replay", "replay", "y", "replay",
                "Send a message of the past once more.", 5),
     UserAction("node.ask", "ask", "a", "ask", "Give a node an input.", 45),
@@ -139,6 +139,8 @@ PLAY: tuple[UserAction, ...] = (
     UserAction("view.diagram", "panel('diagram')", "3", "diagram", "To the space-time diagram."),
     UserAction("view.story", "panel('story')", "4", "story", "To the narration."),
     UserAction("view.picture", "picture", "5", "picture", "To what a lecturer would draw.", 7),
+    UserAction("view.cluster", "panel('cluster')", "6", "cluster",
+               "To the roles, partitions and client requests.", yields=True),
     UserAction("view.maximise", "maximise", "M", "maximise",
                "One pane alone; again, or esc: all.", 1),
     UserAction("view.jump", "jump", "ctrl+o", "jump", "A letter over each pane leads there.", 2),
@@ -306,11 +308,13 @@ def suited(timing: str, scripted: bool, liars: bool = False) -> list[UserAction]
     found = []
     for action in PLAY:
         if action.id == wanted:
-            action = replace(action, footer=65)
+            action = replace(action, footer=82)
         elif action.id == "corrupt" and liars:
-            action = replace(action, footer=68, label="traitor")
+            action = replace(action, footer=81, label="traitor")
         elif action.id == "next" and not scripted:
             action = replace(action, label="step")
+        elif action.id == "run" and not scripted:
+            action = replace(action, footer=83)
         found.append(action)
     return found
 

@@ -19,6 +19,7 @@ from playground.session_search.search_request import VERBS
 from playground.side_by_side.compare import HISTORY, SideBySide
 from playground.side_by_side.differences import differences
 from playground.side_by_side.lane_command import Turn
+from playground.side_by_side.verdict_table import availability_lines
 from playground.text.errors import BadInput
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, plain, visible
@@ -127,6 +128,7 @@ class Compare(QuizScreen):
         self.set_class(rows >= TALLER, "-taller")
         sentence = f"{columns}x{rows} is too small to compare in; {SMALL[0]}x{SMALL[1]} is enough."
         self.query_one("#too-small", Prose).say([line(sentence)])
+        self.query_one("#differences", Prose).say(self._differences())
         self.call_after_refresh(self._arrange)  # when it is known how far lines are broken
 
     def _diagrams_fit(self, columns: int) -> bool:
@@ -144,8 +146,12 @@ class Compare(QuizScreen):
         lanes = 0 if self.has_class("-told") else max(rows // 3, LEAST_LANE)
         tale, differing = story.count() + FRAMED, apart.count() + FRAMED
         if self.has_class("-alone"):  # one above the other
-            tale = max(min(tale, rows - lanes - min(differing, LEAST_TOLD)), LEAST_TOLD)
-            differing = max(min(differing, rows - lanes - tale), LEAST_TOLD)
+            verdicts = min(differing, len(self._lanes) + 1 + FRAMED, rows // 2)
+            tale = max(min(tale, rows - verdicts), LEAST_TOLD)
+            if tale + differing + lanes > rows:
+                differing = verdicts
+            if rows - tale - differing < LEAST_TOLD:  # too little is left for a lane
+                differing = rows - tale
             take(story, tale)
             take(told, tale + differing if lanes else None)
         else:
@@ -216,6 +222,8 @@ class Compare(QuizScreen):
         row = self.side_by_side.rows[-1]
         failed = [(name, e) for name, e in row.expectations if not e.ok and self.story.left is None]
         lines = [line((f"{visible(name)}: ", "strong"), *failure(e)) for name, e in failed]
+        if self.has_class("-alone"):  # the other lanes are hidden, with their verdicts
+            lines += availability_lines(self.side_by_side, self.app.size.width - FRAME)
         return [*lines, *differences(row)]
 
     # ---- what the user does

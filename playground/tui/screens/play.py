@@ -15,7 +15,7 @@ from playground.session.events import StepRecord
 from playground.session.oracle import Witness
 from playground.session.state import State
 from playground.session.verdicts import Word
-from playground.text.styled_text import Line, length, line, visible
+from playground.text.styled_text import Line, line, visible
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.command_log import CommandLog
 from playground.tui.gestures.commands import Commands
@@ -34,29 +34,29 @@ from playground.tui.gestures.view_gestures import ViewGestures
 from playground.tui.keys.actions import PLAY, bindings, key_of, suited
 from playground.tui.lazy import later
 from playground.tui.screens.play_layout import PlayLayout
+from playground.tui.screens.play_title import cluster_title, title_ends
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.judging import Judge
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.story import ScriptStory
-from playground.tui.widgets.bars import TABBED, Buttons, KeyBar, PropertyBar, Tabs, Title, TwoEnds
-from playground.tui.widgets.ground import Ground
+from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, Tabs, Title, TwoEnds
+from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.picture import PicturePane
 from playground.tui.widgets.prose import Log, Prose, StoryPane
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.tui.widgets.tiles import Tiles
 from playground.views.preview import COLUMNS, preview, preview_lines
 from playground.views.view import (
     NodeViews,
-    assumptions,
     badges,
     happened,
     node_view,
     origin,
     property_rows,
     quick_words,
-    spent,
 )
 
 if TYPE_CHECKING:
@@ -100,7 +100,7 @@ class Play(QuizScreen):
             *(self.messages, self.faults, self.times, self.searching, self.auto),
             *(self.script, self.restart, ViewGestures(self)),
         )
-        self.panes = PlayLayout(self, self.story, game.session.world.rules.pids)
+        self.panes = PlayLayout(self, self.story, game)
         self._shown: State | None = None
         self._words: dict[str, Word] = {}
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
@@ -121,23 +121,18 @@ class Play(QuizScreen):
 
     def compose(self) -> ComposeResult:
         session = self.game.session
-        # Before the panes are there, so that they are styled only once.
-        beside = self.panes.diagram_fits_beside(self.app.size.width)
-        self.set_class(beside, "-columns", update=False)
         yield Title()
-        yield Tabs()
-        with Ground(id="top"):
+        yield Tabs(pictured=bool(session.protocol.pictures))
+        with Tiles():
             yield StoryPane(self.story.heading)
+            yield ClusterPane(cluster_title())
             yield PicturePane(session)
-        yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
-        with Ground(id="lower"):
-            with Ground(id="middle"):
-                yield Queue(session.state)
-                yield Prose(id="effect", indent=2, title="what it would do")
-            with Ground(id="bottom"):
-                yield SpaceTime(session)
-                yield Prose(id="moment", indent=3)
-                yield Log()
+            yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
+            yield Queue(session.state)
+            yield Prose(id="effect", indent=2, title="what it would do")
+            yield SpaceTime(session)
+            yield Prose(id="moment", indent=3)
+            yield Log()
         yield PropertyBar()
         yield TwoEnds(id="last")
         model = session.world.rules.model
@@ -188,7 +183,6 @@ class Play(QuizScreen):
         if self._shown is not None:
             self.show_title()
         self.call_after_refresh(self._show_effect)  # in the columns that it then has
-        self.call_after_refresh(self.panes.share)  # the picture is drawn only then
 
     # ---- showing the present
 
@@ -207,9 +201,12 @@ class Play(QuizScreen):
         last = diagram.chronicle[state.step].event if state.step else None
         self._words = {**quick_words(state, session.properties)}
         self.show_title()
-        self.query_one(Nodes).show(*self._views.of(session, before, state))
+        views, down_since = self._views.of(session, before, state)
+        self.query_one(Nodes).show(views, down_since)
         self.query_one(PicturePane).draw(before, state)
-        self.query_one(Queue).show_state(state)
+        queue = self.query_one(Queue)
+        queue.show_state(state)
+        self.query_one(ClusterPane).draw(state, views, queue.key)
         diagram.follow(until)
         diagram.entitle("space-time", f"{state.step} of {len(diagram.chronicle)}")
         self._shown = state
@@ -224,29 +221,9 @@ class Play(QuizScreen):
         self.script.show_answer()
 
     def show_title(self) -> None:
-        session = self.game.session
-        outside = session.outside()
-        title, name = visible(self.game.title), visible(session.protocol.name)
-        whole = line((f" {title}", "strong"), (f" · {name}" if name != title else "", "dim"))
-        tip = session.history.branch.tip
-        step = f"step {session.state.step}" + (f" of {tip}" if tip > session.state.step else "")
-        right = line(
-            (f"{self.searching.told} · ", "now") if self.searching.told else "",
-            (f"outside: {len(outside)}" if outside else "outside: -", "warn" if outside else "dim"),
-            (f" · {self.auto.running}", "now") if self.auto.running else "",
-            f" · {step} ",
-        )
-        room = self.outer_size.width - length(whole[:1]) - length(right) - len("  · ")
-        if not self.searching.told and (allowed := self._allowed(room)):
-            right = line((f"{allowed} · ", "dim"), *right)
-        fits = length(whole) + length(right) < self.outer_size.width
-        self.query_one("#title", TwoEnds).tell(whole if fits else whole[:1], right)
-
-    def _allowed(self, columns: int) -> str:
-        """As much of the model as has room, but always what is used up of it; `o` has the rest."""
-        world = self.game.session.world
-        whole, used = assumptions(world), " · ".join(spent(world))
-        return whole if self.outer_size.width >= TABBED[0] and len(whole) <= columns else used
+        game, columns = self.game, self.app.size.width
+        ends = title_ends(game.session, game.title, columns, self.searching.told, self.auto.running)
+        self.query_one(Title).tell(*ends)
 
     def _show_effect(self) -> None:
         """What the highlighted message would do; in the diagram, what the chosen step did.  While
@@ -261,6 +238,7 @@ class Play(QuizScreen):
         if shown == self._effect:
             return
         self._effect = shown
+        self.query_one(ClusterPane).select(queue.key)
         queue.entitle("in flight", queue.remark())
         if step:
             self._show_moment(*diagram.told())
@@ -360,6 +338,26 @@ class Play(QuizScreen):
         elif event.ctrl:
             self.query_one(Queue).mark()
             self.show_effect_anew()
+        elif event.chain == 2:
+            self.action_deliver()
+
+    @on(ClusterPane.Selected)
+    def _cluster_clicked(self, event: ClusterPane.Selected) -> None:
+        """Select what was clicked, with the same buttons as in its own pane."""
+        queue, nodes, target = self.query_one(Queue), self.query_one(Nodes), event.target
+        if isinstance(target, int):
+            if target not in queue.keys:
+                self.messages.show_all()
+            self.panes.show_queue()
+            queue.choose(target)
+            queue.focus()
+        else:
+            nodes.selected = self._pids.index(target)
+            self.panes.go_to("nodes")
+        if event.button == 3:
+            self.dialogs.offer("message" if isinstance(target, int) else "node")
+        elif event.chain == 2 and isinstance(target, str):
+            self.dialogs.inspect(target)
         elif event.chain == 2:
             self.action_deliver()
 

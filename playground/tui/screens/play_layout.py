@@ -1,156 +1,161 @@
-"""What finds room on the play screen, and how much of it."""
+"""Applies the plan of the play screen to its panes, and keeps the user's choice of pane."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from pathlib import Path
+from collections.abc import Iterable
+from functools import cache
 
+from textual.geometry import Region, Size
 from textual.screen import Screen
 
-from playground.protocol import Pid
+from playground.protocol import Message, Role
+from playground.protocol.roles import kinds
 from playground.text.styled_text import line
+from playground.tui.screens.play_plan import (
+    MIN_QUEUE_ROWS,
+    QUEUE_COLUMNS,
+    SHORT_QUEUE_COLUMNS,
+    Needs,
+    Plan,
+    Wishes,
+    alone_plan,
+    compact_plan,
+    full_plan,
+)
+from playground.tui.session.open_session import OpenSession
 from playground.tui.session.story import ScriptStory
-from playground.tui.widgets.bars import TABBED, Tabs
-from playground.tui.widgets.ground import take
+from playground.tui.widgets.bars import TABBED, PropertyBar, Tabs
 from playground.tui.widgets.lines import FRAME
-from playground.tui.widgets.nodes import LEAST, Nodes
-from playground.tui.widgets.picture import PicturePane
+from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.prose import Prose
-from playground.views.canvas import GOOD_PITCH, Lanes
+from playground.tui.widgets.tiles import Tiles
 
 SMALL = (60, 16)
-TAB_OF = {**{name: name for name in Tabs.NAMES}, "effect": "queue", "log": "diagram"}
-"""Where each pane is on a small screen."""
 
-PANES = ("story", "picture", "nodes", "queue", "effect", "diagram", "log")
+PANES = ("story", "cluster", "picture", "nodes", "queue", "effect", "diagram", "log")
 
-OTHER_PLACES = Path(__file__).with_name("play_layout.tcss")
-"""Where panes are on a screen of another size, or if one is alone."""
-
-LEAST_STORY = 48
-"""Columns that the narration keeps when the picture needs more than half of them."""
-
-MANY = 12
-"""So many nodes need more room than others, as they stand in more than two rows."""
+TAB_OF = {"effect": "queue", "log": "diagram"}
+"""The tabs of the panes that have none of their own."""
 
 EDGES = 2
-"""Lines of a frame."""
+"""Rows of a frame."""
 
-BARS = 4
-"""Lines around the panes, without the tabs."""
+BARS = 5
+"""Rows of the bars around the panes."""
 
-WIDE = 160
-"""Columns from which the log is shown as well as the diagram."""
-
-MESSAGES, LEAST_MESSAGES = 45, 54
-"""Percent of the columns that the messages have beside the diagram, and how many they need."""
+PICTURE_ROWS = range(8, 12)
+"""Rows to reserve for a picture, whose final height is unknown: most have a row for each node."""
 
 
 class PlayLayout:
-    """Panes have their places by the size of the screen.  The narration gets the room that it
-    needs, then the nodes; the others share the rest."""
-
-    def __init__(self, screen: Screen[None], story: ScriptStory, pids: Sequence[Pid]) -> None:
-        self._screen = screen
-        self._story = story
-        self._pids = pids
-        self._keys_at = ""  # the pane with the keys, also while the screen is too small
+    def __init__(self, screen: Screen[None], story: ScriptStory, game: OpenSession) -> None:
+        self._screen, self._story = screen, story
+        scripted = bool(game.playback and (game.playback.total or game.playback.scenario.challenge))
+        nodes, pictured = len(game.session.world.rules.pids), bool(game.session.protocol.pictures)
+        self._needs = Needs(
+            nodes,
+            cache(lambda columns: story.longest(columns - FRAME) + EDGES) if scripted else None,
+            cache(lambda columns, most: screen.query_one(Nodes).height_in(columns, most)),
+            min(max(nodes + 1 + EDGES, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
+            _queue_columns(game.session.nodes),
+        )
+        self._size = Size()
+        self._plan: Plan = {}
+        self._tab = "story" if scripted else "cluster"
+        self._companion = "picture" if pictured else "cluster"
+        self._log = False
+        self._focused = "queue"  # remembered while the screen is too small to show it
         self.alone = ""
-        """The pane that is all that is shown, if it is one."""
-
-    # ---- which panes are shown
+        """The pane that fills the screen, if any."""
 
     def lay_out(self, columns: int, rows: int) -> None:
-        """Show what finds room on a screen of this size."""
-        screen = self._screen
-        small = columns < SMALL[0] or rows < SMALL[1]
-        tabbed = not small and (columns < TABBED[0] or rows < TABBED[1])
-        began_small, began_tabbed = screen.has_class("-small"), screen.has_class("-tabbed")
-        if not began_small and screen.focused is not None:  # else what has the keys is hidden
-            self._keys_at = screen.focused.id or ""
-        wide = not small and not tabbed and columns >= WIDE
-        if tabbed or wide or self.alone:
-            self._read_other_places()
-        fits = {"-small": small, "-tabbed": tabbed, "-wide": wide, "-alone": bool(self.alone)}
-        fits["-columns"] = not (tabbed or self.alone) and self.diagram_fits_beside(columns)
-        screen.update_classes(fits | {f"-alone-{name}": name == self.alone for name in PANES})
+        """Adapt to a screen of this size."""
+        screen, was_compact = self._screen, self._compact
+        self._size = Size(columns, rows)
+        small, was_small = columns < SMALL[0] or rows < SMALL[1], screen.has_class("-small")
+        if not was_small and screen.focused is not None and screen.focused.id in PANES:
+            self._focused = screen.focused.id
+        screen.set_class(small, "-small")
         sentence = f"{columns}x{rows} is too small to play in; {SMALL[0]}x{SMALL[1]} is enough."
         screen.query_one("#too-small", Prose).say([line(sentence)])
-        if tabbed and not began_tabbed:
-            self.go_to("story" if self._story.begins else TAB_OF.get(self._keys_at, "queue"))
-        elif began_small and not small and self._keys_at in TAB_OF:
-            screen.call_after_refresh(screen.query_one(f"#{self._keys_at}").focus)
+        if self._compact and not was_compact and self._focused != "queue":
+            self._tab = TAB_OF.get(self._focused, self._focused)
         self.share()
-
-    def diagram_fits_beside(self, columns: int) -> bool:
-        messages = columns * MESSAGES // 100
-        lanes = Lanes.fit(self._pids, columns - messages - FRAME)
-        return messages >= LEAST_MESSAGES and lanes.pitch >= GOOD_PITCH
-
-    def _read_other_places(self) -> None:
-        """That takes time, which most screens can do without."""
-        sheet = self._screen.app.stylesheet
-        if not sheet.has_source(str(OTHER_PLACES)):
-            sheet.read(OTHER_PLACES)
-            sheet.parse()
+        if was_small and not small and self._focused in self._plan:
+            screen.call_after_refresh(screen.query_one(f"#{self._focused}").focus)
 
     def go_to(self, name: str) -> None:
-        """The keys go to this pane; on a small screen its tab is shown."""
-        if name in Tabs.NAMES:
-            self._screen.query_one(Tabs).choose(name)
-            tabs = {f"-tab-{other}": other == name for other in Tabs.NAMES}
-            self._screen.update_classes(tabs)
-        if name == "diagram":
-            self._screen.remove_class("-log")  # which stands in its place
-        if self.alone:
-            self.show_alone(name)
-        else:
-            self.share()
-        self._screen.query_one(f"#{name}").focus()
+        """Show a pane and give it the focus."""
+        self.show(name)
+        if name in self._plan:
+            self._screen.query_one(f"#{name}").focus()
+
+    def show(self, name: str) -> None:
+        """Bring a pane into view."""
+        self._tab = TAB_OF.get(name, name)
+        if name in ("picture", "cluster"):
+            self._companion = name
+        if name in ("diagram", "log"):
+            self._log = name == "log"
+        self.show_alone(name if self.alone else "")
 
     def show_alone(self, name: str) -> None:
-        """This pane, or with "" all of them again."""
+        """Fill the screen with this pane, or with "" restore the others."""
         self.alone = name
-        self.lay_out(*self._screen.size)
+        self.share()
 
-    # ---- how much room they have
+    def show_queue(self) -> None:
+        """Only another pane that fills the screen can hide the queue."""
+        if "queue" not in self._plan:
+            self.show_alone("")
+
+    def toggle_log(self) -> None:
+        self.show("diagram" if "log" in self._plan else "log")
 
     def share(self) -> None:
-        """Call this also after the session has moved."""
+        """Place the panes.  Call this also after the session has moved."""
         screen = self._screen
-        columns, rows = screen.size
-        if screen.has_class("-small") or not columns:
+        if screen.has_class("-small") or not self._size:
             return
-        tabbed = screen.has_class("-tabbed")
-        tab = screen.query_one(Tabs).chosen if tabbed else ""
-        room = rows - BARS - tabbed
-        told = self._rows_of_story(columns, room, tabbed)
-        whole = self.alone == "story" or "picture" in (self.alone, tab)
-        take(screen.query_one("#top"), None if whole else told)
-        self._fit_nodes(columns, room, None if "nodes" in (self.alone, tab) else room - told)
-
-    def _rows_of_story(self, columns: int, room: int, tabbed: bool) -> int:
-        """The same at each step of a script, unless one needs more."""
-        story = self._screen.query_one("#story", Prose)
-        picture = self._screen.query_one(PicturePane)
-        beside = picture.display and not tabbed
-        narrow = beside and picture.cramped and columns * 2 // 5 >= LEAST_STORY
-        picture.set_class(narrow and not self.alone, "-broad")
-        columns = (columns * 2 // 5 if narrow else columns // 2 if beside else columns) - FRAME
-        usual = max(self._story.longest(columns), len(picture.whole) if beside else 0, room // 8)
-        needed = story.takes(self._story.needed(), columns)
-        return min(max(min(usual, room * 3 // 10), needed) + EDGES, room // 2)
-
-    def _fit_nodes(self, columns: int, room: int, rest: int | None) -> None:
-        """They may have a part of the `rest`, or the whole room if there is nothing else."""
-        nodes = self._screen.query_one(Nodes)
-        nodes.alone = self.alone == "nodes"
-        if rest is None:
-            nodes.fit(columns, room, growth=room)
-            take(nodes, None)
+        area = Region(0, 0, self._size.width, self._size.height - BARS)
+        plan = self._planned(area)
+        # A violation takes rows from the lowest pane, which must not be all of the queue.
+        bottom = area.height - (max(screen.query_one(PropertyBar).count(), 1) - 1)
+        if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
+            plan = self._planned(area._replace(height=bottom))
+        screen.query_one(Tabs).choose(self._tab, {TAB_OF.get(name, name) for name in plan})
+        if plan == self._plan:
             return
-        if len(nodes.panes) > MANY:  # if they have to scroll, then by whole panes
-            most = limit = rest // 2 // LEAST * LEAST
-        else:
-            most, limit = rest * 36 // 100, rest * 3 // 5
-        take(nodes, min(nodes.fit(columns, max(most, LEAST)), limit))
+        self._plan = plan
+        if "nodes" in plan:
+            nodes = screen.query_one(Nodes)
+            nodes.alone = self.alone == "nodes"
+            nodes.fit(*plan["nodes"].size, stretch=True)
+        focused = screen.focused.id if screen.focused else None
+        screen.query_one(Tiles).place(plan)
+        if focused in PANES and focused not in plan:
+            screen.set_focus(screen.query_one(f"#{self.alone or 'queue'}"), scroll_visible=False)
+
+    @property
+    def _compact(self) -> bool:
+        return self._size.width < TABBED[0] or self._size.height < TABBED[1]
+
+    def _planned(self, area: Region) -> Plan:
+        if self.alone:
+            return alone_plan(self.alone, area)
+        narrated = self._needs.story_rows or self._story.walked is not None
+        wishes = Wishes(
+            self._tab, self._story_rows if narrated else None, self._companion, self._log
+        )
+        return (compact_plan if self._compact else full_plan)(area, self._needs, wishes)
+
+    def _story_rows(self, columns: int) -> int:
+        pane = self._screen.query_one("#story", Prose)
+        return pane.takes(self._story.needed(), columns - FRAME) + EDGES
+
+
+def _queue_columns(nodes: Iterable[Role]) -> int:
+    """Judge the length of labels by the number of fields, as no message has been sent yet."""
+    events = {event for node in nodes for part in kinds(node) for event in part.handlers}
+    long = any(issubclass(event, Message) and len(event.names()) > 2 for event in events)
+    return QUEUE_COLUMNS if long else SHORT_QUEUE_COLUMNS

@@ -12,7 +12,7 @@ from playground.catalog.scenario import Question
 from playground.scripts.expectations import Expectation
 from playground.scripts.playback import Played
 from playground.text.markdown import paragraphs
-from playground.text.styled_text import Line, length, line, prose, visible
+from playground.text.styled_text import Line, length, line, plain, prose, visible
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import later
 from playground.tui.session.divergence import Divergence
@@ -37,9 +37,6 @@ BRIGHT = {"": "strong", "strong": "kind", "code": "kind"}
 
 END = line(("That was the whole script. Go on as you like.", "kind"))
 
-USUAL = 5
-"""Lines of narration where there is no script."""
-
 SHORT = 45
 """Columns that choices may take beside each other: any narration has more."""
 
@@ -50,7 +47,6 @@ class ScriptStory(Questions):
     def __init__(self, game: OpenSession) -> None:
         super().__init__()
         self._game = game
-        self._opened = game.session.state
         self._divergence = Divergence(game.playback) if game.playback else None
         self.trail: Trail | None = None  # what a search has found
 
@@ -59,16 +55,21 @@ class ScriptStory(Questions):
         """How many steps are done of the way that a search has found; None elsewhere."""
         return self.trail.at(self._game.session) if self.trail is not None else None
 
-    @property
-    def begins(self) -> bool:
-        """Is there a script, and has nothing been done since it was opened?"""
-        return bool(self.place) and self._game.session.state is self._opened
-
     def longest(self, columns: int) -> int:
-        """About how many lines the longest narration of the script takes."""
+        """Estimate the lines of the script's longest step, with its question."""
         script = self._game.playback
-        told = [step.say.strip() for step in script.scenario.step] if script else []
-        return max((len(say) // columns + 1 + say.count("\n\n") for say in told), default=USUAL)
+        assert script is not None
+        pages = [[script.scenario.title, *script.scenario.lesson.split("\n\n"), ""]]
+        for step in script.scenario.step:
+            page = [*step.say.split("\n\n"), *map(plain, self._rules())]
+            if step.ask:
+                choices = [f"  · {choice}" for choice in step.ask.choices]
+                beside = sum(map(len, choices)) <= SHORT
+                page += ["", f"? {step.ask.question}", *([""] if beside else choices)]
+            pages.append(page)
+        pages[-1].append(plain(END))
+        # Wrapping every step would delay the start; it wastes about three columns of a line.
+        return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
 
     @property
     def found_more(self) -> bool:

@@ -9,6 +9,7 @@ from textual import events
 from textual.geometry import Region
 from textual.message import Message
 
+from playground.text.elision import elide_line
 from playground.text.styled_text import (
     Cell,
     Line,
@@ -23,7 +24,7 @@ from playground.text.styled_text import (
     wrap,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction
+from playground.tui.keys.actions import UserAction, key_of
 from playground.tui.lazy import later
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lines import Lines
@@ -37,6 +38,9 @@ else:
 
 TABBED = (100, 30)
 """Below so many columns and rows one panel at a time is shown, and bars are brief."""
+
+ROOMY_TABS = 70
+"""Columns from which the tabs have margins."""
 
 APART = "   "
 """What stands between two hints."""
@@ -71,7 +75,16 @@ class TwoEnds(Bar):
             self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
-        return [spread(*self._ends, columns)]
+        left, right = self._ends
+        return [spread(elide_line(left, max(columns - length(right) - 1, 0)), right, columns)]
+
+
+TITLE_TERMS = {
+    "async": "asynchronous",
+    "rounds": "synchronous",
+    "assumption": "outside",
+    "assumptions": "outside",
+}
 
 
 class Title(TwoEnds):
@@ -85,7 +98,7 @@ class Title(TwoEnds):
     def on_click(self, event: events.Click) -> None:
         """The model at the right end has terms."""
         word = self.word_under(event)
-        term = term_of({"async": "asynchronous", "rounds": "synchronous"}.get(word, word))
+        term = term_of(TITLE_TERMS.get(word, word))
         if term and event.x >= self.columns - length(self._ends[1]):
             event.stop()
             self.explain(term)
@@ -191,7 +204,7 @@ class KeyBar(Buttons):
         self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
-        shown = fitting(self._actions, columns - 1)
+        shown = fitting(self._actions, columns + 1)  # the last key needs no gap after it
         told = TYPING if self._typing else [((a.key, a.label), a.id) for a in shown]
         buttons = [(((key, "key"), (f" {label}", "")), action) for (key, label), action in told]
         return [self.row(buttons, "  ")]
@@ -209,34 +222,37 @@ def fitting(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
 
 
 class Tabs(Buttons):
-    """On a small screen one panel at a time is shown; this tells which."""
+    """The panes and their keys.  The chosen one has brackets, and hidden ones are dim."""
 
-    NAMES = ("nodes", "queue", "diagram", "story", "picture")
-
-    def __init__(self) -> None:
+    def __init__(self, pictured: bool) -> None:
         super().__init__(id="tabs")
-        self.chosen = "queue"
+        names = ("nodes", "queue", "diagram", "story", *["picture"] * pictured, "cluster")
+        self._actions = {n: "picture" if n == "picture" else f"panel('{n}')" for n in names}
+        self.chosen = ""
+        self._visible: set[str] = set()
         self._news: set[str] = set()
 
-    def choose(self, name: str) -> None:
-        self.chosen = name
-        self._news.discard(name)
-        self.redraw()
+    def choose(self, name: str, shown: set[str]) -> None:
+        if (name, shown) != (self.chosen, self._visible):
+            self.chosen, self._visible = name, shown
+            self._news -= shown
+            self.redraw()
 
     def mark(self, name: str) -> None:
-        """There is something new in this panel, and it may not be in sight."""
-        if name != self.chosen:
+        """Flag a pane that has changed, if it is hidden."""
+        if name not in self._visible:
             self._news.add(name)
             self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
         buttons: list[tuple[Sequence[Cell], str]] = []
-        for number, name in enumerate(self.NAMES, start=1):
-            here = name == self.chosen
-            word = f"{number} {name.capitalize()}"
-            news = name in self._news
-            word = f"[{word}]" if here else f" {word}{' •' if news else ''} "
-            buttons.append((((word, "now" if here or news else ""),), f"panel('{name}')"))
+        margin = " " * (columns >= ROOMY_TABS)
+        for name, action in self._actions.items():
+            here, news = name == self.chosen, name in self._news
+            word = f"{key_of(action)} {name.capitalize()}"
+            word = f"[{word}]" if here else f"{margin}{word}{f'{margin}•' * news}{margin}"
+            tag = "now" if news else "focus" if here else "" if name in self._visible else "dim"
+            buttons.append((((word, tag),), action))
         return [self.row(buttons, " ")]
 
 

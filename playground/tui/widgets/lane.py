@@ -13,7 +13,8 @@ from textual.message import Message
 from playground.session.session import Session
 from playground.side_by_side.lane_view import lane_lines, lane_remark
 from playground.side_by_side.partition_status import Seating
-from playground.text.styled_text import Line, clip, clip_line, visible, wrap
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, clip, visible, wrap
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.spacetime import SpaceTime
 
@@ -36,7 +37,7 @@ class LaneState(Lines, can_focus=False):
             return
         lines = self._draw_in(self.columns)
         wrapped = [part for cells in lines for part in wrap(cells, self.columns, 5)]
-        clipped = [clip_line(cells, self.columns) for cells in lines]
+        clipped = [elide_line(cells, self.columns) for cells in lines]
         self.show(wrapped if len(wrapped) <= self.rows else clipped)
         more = " · ↓ more" if self.count() > self.rows else ""
         self.entitle(self._title, clip(self._about, self.columns - len(more) - 2) + more)

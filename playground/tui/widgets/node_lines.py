@@ -48,10 +48,6 @@ def pane_height(view: NodeView) -> int:
     return 2 + max(len(view.rows) + view.has_timers, 1)
 
 
-def full_height(view: NodeView, columns: int) -> int:
-    return pane_height(view)
-
-
 def _single_line(view: NodeView, columns: int, selected: bool) -> Line:
     """ " p2 proposer  ▸value B  n (1,p2)   ◷ Retry" """
     name = (f"{'▶' if selected else ' '}{view.pid}", "now" if view.moved else "name")

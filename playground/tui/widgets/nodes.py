@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from itertools import groupby, pairwise
 from math import lcm
 from typing import ClassVar
@@ -17,21 +17,14 @@ from textual.reactive import reactive
 from playground.protocol import Pid
 from playground.tui.widgets.ground import Ground
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.node_lines import full_height, pane_lines
+from playground.tui.widgets.node_lines import pane_height, pane_lines
 from playground.views.view import NodeView
 
-WIDE = 22
-"""Columns that a pane needs to be good to read."""
+PANE_COLUMNS, LINE_COLUMNS = 24, 58
+"""Columns that a node needs as a framed pane, and as a single line."""
 
-NARROW = 18
-"""Columns that it can do with."""
-
-LEAST = 3
-"""Lines of the smallest pane: a frame, and one line in it."""
-
-GROWTH = 3
-"""So many lines more a pane may get for long values, where others want the room as well."""
-
+MIN_ROWS, USEFUL_ROWS, MAX_ROWS = 3, 5, 8
+"""Heights of a framed pane.  Below USEFUL_ROWS a single line for each node says more."""
 
 _PLAIN = re.compile(r"[\w-]+", re.ASCII)
 """Names that an id may have in it."""
@@ -46,18 +39,8 @@ class NodePane(Lines, can_focus=False):
         self.selected = False
         self.since: int | None = None
         self.alone = False
-        self._tallest: dict[int, tuple[NodeView, int]] = {}  # in so many columns, up to this view
-
-    def needs(self, columns: int, growth: int) -> int:
-        """Lines to show everything in so many columns, and a timer, and an old value; for long
-        values at most `growth` more.  What a pane has needed once it keeps, lest all others jump
-        with every step."""
-        usual = max(len(self.view.rows) + 3, 6) if self.view.rows else LEAST
-        seen, tallest = self._tallest.get(columns, (None, usual))
-        if seen is not self.view:
-            tallest = max(tallest, full_height(self.view, columns))
-            self._tallest[columns] = self.view, tallest
-        return min(tallest, usual + growth)
+        self.wanted_rows = min(pane_height(view), MAX_ROWS)
+        """Fixed at the start, so that nothing below the pane moves."""
 
     def show_node(self, view: NodeView, since: int | None, selected: bool) -> None:
         if (view, since, selected) != (self.view, self.since, self.selected):
@@ -119,49 +102,41 @@ class Nodes(Ground, can_focus=True):
         if self.max_scroll_y and moved:  # there are more than can be seen at once
             moved[0].scroll_visible(animate=False)
 
-    def fit(self, columns: int, most: int, growth: int = GROWTH) -> int:
-        """Arrange the panes in so many columns; says how many lines they take, at most `most` if
-        they can be that small."""
+    def fit(self, columns: int, most: int, stretch: bool = False) -> int:
+        """Arrange the panes and return their height, which exceeds `most` only if they must
+        scroll.  With `stretch`, framed panes share any rows that are left."""
         self._show_selected()
         if self.alone:
             self._place([[pane] for pane in self.panes])
             self.styles.grid_rows = str(most)
             return most
-        arrangements = self._arrangements(columns, growth)
-        rows, heights = min(arrangements, key=lambda found: max(sum(found[1]) - most, 0))
-        minor = [self._clients.issuperset(row) for row in rows]
-        while sum(heights) > most and max(heights) > LEAST:
-            spare = (i for i, height in enumerate(heights) if height > LEAST)
-            heights[max(spare, key=lambda i: (minor[i], heights[i], i))] -= 1
-        cramped = len(rows) > 1 and min(heights) == LEAST and most < (LEAST + 1) * len(rows)
-        if cramped and len(self.panes) <= sum(heights) + 1:
-            # Two of three lines would be frames: a line for each node says more.
-            rows, heights = [[pane] for pane in self.panes], [1] * len(self.panes)
+        rows, heights = self._arrangement(columns, most)
+        if stretch and min(heights) > 1:
+            for spare in range(most - sum(heights)):
+                heights[-1 - spare % len(heights)] += 1
         self._place(rows)
         self.styles.grid_rows = " ".join(map(str, heights))
         return sum(heights)
 
+    def height_in(self, columns: int, most: int) -> int:
+        """Return the rows to give the panes, at most `most`."""
+        return min(sum(self._arrangement(columns, most)[1]), most)
+
     def wants(self, columns: int) -> int:
-        """Lines in which every variable has one."""
-        return min(sum(heights) for _, heights in self._arrangements(columns, 0))
+        """Return the rows in which no pane is shortened."""
+        return sum(self._framed(columns)[1])
 
     def _place(self, rows: list[list[NodePane]]) -> None:
-        """Each row fills the width if clients have one of their own; beside servers they are
-        narrower."""
+        """Each row fills the width if clients have one of their own."""
         if rows == self._rows:
             return
         self._rows = rows
         apart = any(self._clients.issuperset(row) for row in rows)
         across = lcm(*map(len, rows)) if apart else len(rows[0])
         self.styles.grid_size_columns = across
-        shares = self._shares(rows[0]) if len(rows) == 1 else [1]
-        self.styles.grid_columns = " ".join(f"{share}fr" for share in shares)
         for row in rows:
             for pane in row:
                 pane.styles.column_span = across // len(row) if apart else 1
-
-    def _shares(self, row: list[NodePane]) -> list[int]:
-        return [3 if pane in self._clients else 4 for pane in row]
 
     def _show_selected(self) -> None:
         """All panes, or this one alone."""
@@ -169,17 +144,25 @@ class Nodes(Ground, can_focus=True):
             pane.alone = self.alone
             pane.display = not self.alone or index == self.selected
 
-    def _arrangements(
-        self, columns: int, growth: int
-    ) -> Iterator[tuple[list[list[NodePane]], list[int]]]:
-        """Rows of panes and the lines that each needs, the widest panes first.  Clients have rows
-        of their own if that takes no more of them."""
+    def _arrangement(self, columns: int, most: int) -> tuple[list[list[NodePane]], list[int]]:
+        """Return rows of panes and their heights: framed if that leaves enough, else lines."""
+        rows, heights = self._framed(columns)
+        while sum(heights) > most and max(heights) > USEFUL_ROWS:
+            heights[heights.index(max(heights))] -= 1
+        if sum(heights) <= most:
+            return rows, heights
+        if len(rows) == 1 and MIN_ROWS <= most < len(self.panes):
+            return rows, [most]
+        rows = _evenly(self.panes, 1 if len(self.panes) <= most else columns // LINE_COLUMNS)
+        return rows, [1] * len(rows)
+
+    def _framed(self, columns: int) -> tuple[list[list[NodePane]], list[int]]:
+        """Clients get rows of their own if that takes no more rows."""
+        across = columns // PANE_COLUMNS
         kinds = [[*alike] for _, alike in groupby(self.panes, key=self._clients.__contains__)]
-        for across in dict.fromkeys(columns // least for least in range(WIDE, NARROW - 1, -1)):
-            mixed = _evenly(self.panes, across)
-            rows = min([row for kind in kinds for row in _evenly(kind, across)], mixed, key=len)
-            each = columns // max(map(len, rows))
-            yield rows, [max(pane.needs(each, growth) for pane in row) for row in rows]
+        apart = [row for kind in kinds for row in _evenly(kind, across)]
+        rows = min(apart, _evenly(self.panes, across), key=len)
+        return rows, [max(pane.wanted_rows for pane in row) for row in rows]
 
     def watch_selected(self) -> None:
         self._show_selected()

@@ -24,10 +24,6 @@ class PicturePane(Lines):
         self._session = session
         self._moments = session.state, session.state
         self.whole: list[Line] = []
-        self.cramped = False
-        """Has a word of it ever been cut?"""
-        if not session.protocol.pictures:
-            self.display = False
 
     def draw(self, before: State, state: State) -> None:
         """Call this after the session has moved, with the state to be seen."""
@@ -35,12 +31,11 @@ class PicturePane(Lines):
         self.fit_in()
 
     def fit_in(self) -> None:
-        if not self.columns:
+        if self.hidden or not self.columns:
             return
         before, state = self._moments
         pictures = drawings(self._session, before, state)
         self.whole = stacked(pictures, self.columns)
-        self.cramped = self.cramped or is_cut(self.whole)
         parts = unfolded(pictures, self.columns)
         if self.has_focus:
             lines = stacked(parts, self.columns)
@@ -48,7 +43,8 @@ class PicturePane(Lines):
         else:
             tall = len(self.whole) > self.rows
             lines = fitted(pictures, self.columns, self.rows)[0] if tall else self.whole
-            hint = f"{key_of('picture')} shows all" if tall or len(parts) > len(pictures) else ""
+            cut = tall or len(parts) > len(pictures) or is_cut(self.whole)
+            hint = f"{key_of('picture')} shows all" if cut else ""
         self.show(lines)
         self.entitle(self._title, hint)
 

@@ -1,0 +1,168 @@
+"""Where each pane of the play screen goes.
+
+The queue's place depends only on the size of the screen and on what is known when the session
+opens, so it never moves during a run.  The other panes take turns in the area above it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+from textual.geometry import Region
+
+from playground.views.canvas import GOOD_PITCH
+
+Plan = dict[str, Region]
+
+QUEUE_COLUMNS = 74
+"""Enough for a message such as "AppendEntries term 7 · heartbeat · commit 9"."""
+
+SHORT_QUEUE_COLUMNS = 55
+"""Enough where no message has more than two fields."""
+
+MIN_PREVIEW_COLUMNS = 34
+MIN_QUEUE_ROWS, QUEUE_ROWS = 4, 8
+DIAGRAM_ROWS = 7
+MIN_TOP_ROWS, CLUSTER_ROWS = 7, 12
+MOMENT_ROWS = 3
+
+DIAGRAM_MARGINS = 35
+"""Columns of the diagram besides its lanes: frame, step numbers and notes."""
+
+WIDE = 160
+"""Columns from which the log is shown as well as the diagram."""
+
+NODE_COLUMNS = 11
+"""Columns that a node needs in the cluster view."""
+
+
+class Needs(NamedTuple):
+    """What a session needs throughout.
+
+    story_rows    rows of the longest narration in so many columns; None in free play
+    node_rows     rows that the node panes take, given the columns and a limit
+    picture_rows  0 if the protocol has no picture
+    queue_columns the least width of the queue beside the diagram
+    """
+
+    nodes: int
+    story_rows: Callable[[int], int] | None
+    node_rows: Callable[[int, int], int]
+    picture_rows: int
+    queue_columns: int
+
+
+class Wishes(NamedTuple):
+    """What may change during a session.
+
+    tab         the pane that the user has chosen
+    story_rows  rows of the present narration in so many columns; None if there is none
+    companion   the pane beside the narration: "picture" or "cluster"
+    log         whether the log replaces the diagram
+    """
+
+    tab: str
+    story_rows: Callable[[int], int] | None
+    companion: str
+    log: bool = False
+
+
+def alone_plan(name: str, area: Region) -> Plan:
+    if name != "diagram" or area.height < DIAGRAM_ROWS + MOMENT_ROWS:
+        return {name: area}
+    return dict(zip(("diagram", "moment"), area.split_horizontal(-MOMENT_ROWS), strict=True))
+
+
+def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+    """Place the queue at the bottom and the chosen tab above it."""
+    upper, queue = area.split_horizontal(-max(area.height * 3 // 8, MIN_QUEUE_ROWS))
+    name = {"queue": "effect", "diagram": "log" if wishes.log else "diagram"}.get(wishes.tab)
+    name = name or wishes.tab
+    plan = {"queue": queue, **alone_plan(name, upper)}
+    if name == "effect" or (name == "story" and wishes.story_rows):
+        story = wishes.story_rows if name == "story" else None
+        spare = upper.height - (story(area.width) if story else MIN_TOP_ROWS)
+        if spare >= min(needs.nodes, 3):
+            rows = min(needs.nodes, spare)
+            if story:
+                plan[name], plan["nodes"] = upper.split_horizontal(-rows)
+            else:
+                plan["nodes"], plan[name] = upper.split_horizontal(rows)
+    return plan
+
+
+def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+    """Stack the narration or cluster view, the nodes, the queue and, if it fits, the diagram."""
+    columns, rows = area.size
+    if needs.story_rows:
+        wanted = max(needs.story_rows(_story_columns(columns)), needs.picture_rows or 10)
+    else:
+        wanted = max(CLUSTER_ROWS, rows // 3)
+    top = max(min(wanted, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
+    nodes = needs.node_rows(columns, min(rows - top - QUEUE_ROWS, rows * 2 // 5))
+    missing = top + nodes + QUEUE_ROWS + DIAGRAM_ROWS - rows
+    if 0 < missing <= 2 and needs.story_rows and top - missing >= needs.picture_rows:
+        top -= missing  # keep the diagram; the rare long narration borrows from the nodes
+    upper, lower = area.split_horizontal(top + nodes)
+    plan = _lower(lower, needs, wishes)
+    history = "log" if wishes.log else "diagram"
+    if wishes.tab == "picture":
+        return plan | _enlarged("picture", upper, wishes)
+    if wishes.tab == "diagram" and history not in plan:
+        return plan | _enlarged(history, upper, wishes)
+    return plan | _upper(upper, top, needs, wishes)
+
+
+def _story_columns(columns: int) -> int:
+    return columns // 2
+
+
+def _queue_columns(columns: int) -> int:
+    return min(max(QUEUE_COLUMNS, columns * 9 // 20), columns - MIN_PREVIEW_COLUMNS)
+
+
+def _upper(area: Region, top: int, needs: Needs, wishes: Wishes) -> Plan:
+    plan: Plan = {}
+    if wishes.story_rows:
+        top = max(top, wishes.story_rows(_story_columns(area.width)))
+    elif wishes.tab == "story":  # the description of the protocol
+        top = area.height
+    if area.height - top >= min(needs.nodes, 3):
+        area, plan["nodes"] = area.split_horizontal(top)
+    elif wishes.tab == "nodes":
+        return {"nodes": area}
+    if wishes.story_rows or wishes.tab == "story":
+        plan["story"], plan[wishes.companion] = area.split_vertical(_story_columns(area.width))
+        return plan
+    columns = max(QUEUE_COLUMNS, area.width // 2, needs.nodes * NODE_COLUMNS)
+    if columns > area.width:  # so many nodes are listed, not drawn
+        columns = QUEUE_COLUMNS
+    if needs.picture_rows and area.width - columns >= MIN_PREVIEW_COLUMNS:
+        area, plan["picture"] = area.split_vertical(columns)
+    return plan | {"cluster": area}
+
+
+def _enlarged(name: str, area: Region, wishes: Wishes) -> Plan:
+    """Give one pane the area, below the narration if both fit."""
+    rows = wishes.story_rows(area.width) if wishes.story_rows else 0
+    if not rows or area.height - rows < DIAGRAM_ROWS:
+        return {name: area}
+    return dict(zip(("story", name), area.split_horizontal(rows), strict=True))
+
+
+def _lower(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+    plan: Plan = {}
+    history = "log" if wishes.log else "diagram"
+    beside = area.width - DIAGRAM_MARGINS - needs.nodes * GOOD_PITCH
+    if beside >= needs.queue_columns and area.height >= 2 * DIAGRAM_ROWS:
+        left, right = area.split_vertical(min(beside, max(area.width // 2, needs.queue_columns)))
+        plan["queue"], plan["effect"] = left.split_horizontal(-(area.height // 2))
+        if area.width < WIDE or area.height < 3 * DIAGRAM_ROWS:
+            return plan | {history: right}
+        plan["diagram"], plan["log"] = right.split_horizontal(-(area.height // 4))
+        return plan
+    if area.height >= QUEUE_ROWS + DIAGRAM_ROWS:
+        area, plan[history] = area.split_horizontal(max(QUEUE_ROWS, (area.height + 1) // 2))
+    plan["queue"], plan["effect"] = area.split_vertical(_queue_columns(area.width))
+    return plan

@@ -1,0 +1,51 @@
+"""The titles of the play screen."""
+
+from __future__ import annotations
+
+from itertools import product
+
+from playground.session.session import Session
+from playground.text.styled_text import Cell, Line, length, line, visible
+from playground.tui.keys.actions import key_of
+from playground.views.partitions import fault_summaries
+from playground.views.view import assumptions, spent
+
+MIN_TITLE = 16
+"""Columns that the title keeps when faults are named."""
+
+
+def cluster_title() -> str:
+    """Name the keys that act on the cluster; the footer has no room for them all."""
+    verbs = {
+        "ask": "request",
+        "crash": "crash",
+        "recover": "recover",
+        "cut": "partition",
+        "heal": "heal",
+    }
+    keys = (f"{key_of(action)} {verb}" for action, verb in verbs.items())
+    return f"cluster · {'  '.join(keys)}"
+
+
+def title_ends(
+    session: Session, title: str, columns: int, searching: str, running: str
+) -> tuple[Line, Line]:
+    """Return both ends of the bar.  The model gives way first, and the present faults last."""
+    world, step, tip = session.world, session.state.step, session.history.branch.tip
+    broken = len(session.outside())
+    verdict: Cell = ("assumptions hold", "dim")
+    if broken:
+        verdict = f"{broken} assumption{'s' * (broken > 1)} broken", "warn"
+    place = f"step {step} of {tip} " if tip > step else f"step {step} "
+    left = line((f" {visible(title)}", "strong"))
+    whole_model = "" if searching else assumptions(world)
+    models = () if searching else (whole_model, " · ".join(spent(world)))
+    for faults, model in product(fault_summaries(world), (*models, "")):
+        parts = (searching, "now"), (model, "dim"), (faults, "bad"), verdict, (running, "now")
+        right = line(*(cell for part in parts if part[0] for cell in (part, (" · ", "dim"))), place)
+        kept = length(left) if model and model == whole_model else min(length(left), MIN_TITLE)
+        if kept + 2 + length(right) <= columns:
+            break
+    name = session.protocol.name
+    named = line(*left, (f" · {visible(name)}" if name != title else "", "dim"))
+    return named if length(named) + 2 + length(right) <= columns else left, right

@@ -1,0 +1,46 @@
+"""A container that puts each child in a given region."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from textual.geometry import NULL_OFFSET, NULL_SPACING, Region, Size
+from textual.layout import ArrangeResult, Layout, WidgetPlacement
+from textual.widget import Widget
+
+from playground.tui.widgets.ground import Ground
+
+
+class _FixedLayout(Layout):
+    name = "fixed"
+
+    def __init__(self) -> None:
+        self.regions: Mapping[str, Region] = {}
+
+    def arrange(
+        self, parent: Widget, children: list[Widget], size: Size, greedy: bool = True
+    ) -> ArrangeResult:
+        """Crop the regions, so that a bar that grows below them moves nothing."""
+        return [
+            WidgetPlacement(region.intersection(size.region), NULL_OFFSET, NULL_SPACING, child)
+            for child in children
+            if (region := self.regions.get(child.id or ""))
+        ]
+
+
+class Tiles(Ground):
+    def __init__(self) -> None:
+        super().__init__()
+        self._fixed = _FixedLayout()
+
+    @property
+    def layout(self) -> Layout:
+        return self._fixed
+
+    def place(self, regions: Mapping[str, Region]) -> None:
+        """Give each child the region under its id, and hide those that have none."""
+        self._fixed.regions = regions
+        for child in self.children:
+            child.display = child.id in regions
+        self._clear_arrangement_cache()
+        self.refresh(layout=True)
