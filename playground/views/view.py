@@ -32,6 +32,7 @@ from playground.views.node_rows import (
     headline_rows,
     status_of,
 )
+from playground.views.partitions import partition_of
 from playground.views.timers import TimerView, timer_views
 
 
@@ -110,6 +111,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         corrupt=pid in now.world.corrupt,
         clock=_clock(now.world.time, pid) if now.world.time else "",
         moved=moved,
+        cut=partition_of(now.world).labels.get(pid, ""),
         # A crash resets the volatile fields, so the status would describe a node that is not there.
         status=status_of(pane, role.partition(",")[0]) if up else "",
         status_changed=up and (pane.status, pane.leads) != (old_pane.status, old_pane.leads),
@@ -155,7 +157,7 @@ class NodeViews:
         old, new = before.world, now.world
         rest = (
             *(old.timers, new.timers, old.programs, new.programs),
-            *(now.told, new.fuses, new.corrupt, new.time),
+            *(now.told, new.fuses, new.corrupt, new.time, new.cuts),
         )
         last = session.history.at(max(now.step - 1, 0)).world
         moved = _moved(last, new)
