@@ -94,6 +94,14 @@ Porcupine = Annotated[
         "do. By default it never happened, as in Jepsen.",
     ),
 ]
+Strict = Annotated[
+    bool,
+    typer.Option(
+        "--strict",
+        help="Check successful reads of nil, too. By default their result counts as unknown where "
+        "the object can't hold nil, as in Knossos.",
+    ),
+]
 Time = Annotated[float, typer.Option(min=0.001, metavar="S", help="Time limit in seconds.")]
 
 
@@ -105,6 +113,7 @@ def command(
     porcupine: Porcupine = False,
     time: Time = 60.0,
     as_json: JSON = False,
+    strict: Strict = False,
 ) -> int:
     """Decide whether a recorded history is linearizable.
 
@@ -125,7 +134,7 @@ def command(
         raise BadInput("--time needs a number of seconds above 0")
     if guarantee not in GUARANTEES:
         raise BadInput(unknown("guarantee", guarantee, GUARANTEES))
-    recording = load(file, model, init, porcupine)
+    recording = load(file, model, init, porcupine, strict)
     began = perf_counter()
     try:
         judged = judge(guarantee, recording.operations, recording.obj, time)

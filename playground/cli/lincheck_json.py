@@ -31,6 +31,7 @@ def report(
         "operations": len(recording.operations),
         "processes": len({op.process for op in recording.operations}),
         "skipped": list(recording.skipped),
+        "unchecked_reads": len(recording.unchecked),
         "ordered_by": recording.order,
         "seconds": round(seconds, 6),
         "configurations": linear.tried,

@@ -33,7 +33,12 @@ def tell(
     else:
         say(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
         say(f"{judged.clash[:1].upper()}{judged.clash[1:]}.")
-        _explain(recording, judged, hints)
+        if isinstance(judged, Linearity):
+            _beginning(recording, judged)
+    for hint in hints:
+        say(hint, "warn")
+    if judged.holds is False:
+        _draw(recording, judged)
 
 
 def _about(name: str, recording: Recording) -> None:
@@ -50,11 +55,7 @@ def _about(name: str, recording: Recording) -> None:
         say(f"The lines are not in time order, so :{recording.order} is used.")
 
 
-def _explain(recording: Recording, judged: Judgement, hints: list[str]) -> None:
-    if isinstance(judged, Linearity):
-        _beginning(recording, judged)
-    for hint in hints:
-        say(hint, "warn")
+def _draw(recording: Recording, judged: Judgement) -> None:
     operations = judged.prefix if isinstance(judged, Linearity) else judged.operations
     if not operations:
         return

@@ -33,7 +33,9 @@ class SetModel(HistoryModel):
         return None if entry.f == "read" else entry.value
 
     def result(self, entry: Entry, op: Operation) -> Any:
-        return UNKNOWN if entry.f != "read" or entry.value is None else _elements(entry.value)
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return _elements(entry.value)
 
 
 def _elements(value: Hashable) -> frozenset[Hashable]:
@@ -59,7 +61,9 @@ class CounterModel(HistoryModel):
         return None if entry.f == "read" or entry.value is None else _number(entry.value)
 
     def result(self, entry: Entry, op: Operation) -> Any:
-        return UNKNOWN if entry.f != "read" or entry.value is None else _number(entry.value)
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return 0 if entry.value is None else _number(entry.value)
 
 
 def _number(value: Hashable) -> int:
@@ -91,16 +95,19 @@ def _listed(init: Hashable) -> tuple[Hashable, ...]:
 
 
 class UnorderedQueueModel(HistoryModel):
-    """An answer that the queue was empty is not judged."""
+    """An answer that the queue was empty is checked only if the model is strict."""
 
     name = "unordered-queue"
     calls = ("enqueue", "dequeue")
 
     def start(self, init: Hashable) -> UnorderedQueue:
-        return UnorderedQueue(Map(Counted(_listed(init))))
+        return UnorderedQueue(Map(Counted(_listed(init))), self.strict)
 
     def argument(self, entry: Entry) -> Hashable:
         return None if entry.f == "dequeue" and entry.type != "ok" else entry.value
 
     def result(self, entry: Entry, op: Operation) -> Any:
         return True
+
+    def unchecked_reads(self, op: Operation) -> int:
+        return int(op.f == "dequeue" and op.value is None and not self.strict)

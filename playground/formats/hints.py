@@ -1,4 +1,4 @@
-"""What may be wrong with a recording that is not linearizable: its first state, or an outcome."""
+"""Hints on a recording: a wrong initial state or outcome, and reads that went unchecked."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from playground.histories.errors import BadHistory
 from playground.histories.history import Judgement, Operation, named, until
 from playground.histories.linear import Linearity, linearizable
 from playground.histories.objects import Sequential
+from playground.text.english import quantity
 from playground.values import Map
 
 PATIENCE = 1.0
@@ -20,6 +21,19 @@ PATIENCE = 1.0
 
 
 def hints(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
+    return [*_repairs(recording, judged, seconds), *_unchecked(recording)]
+
+
+def _unchecked(recording: Recording) -> Iterator[str]:
+    if lines := recording.unchecked:
+        where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
+        yield (
+            f"{quantity(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
+            "counts as unknown, as in Knossos. This can hide lost data; --strict checks such reads."
+        )
+
+
+def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
     """Sentences about what would make the history linearizable up to the clash, if anything."""
     if not isinstance(judged, Linearity) or judged.holds is not False:
         return []

@@ -40,6 +40,7 @@ class Recording:
     skipped     the lines that hold no operation
     order       what says which entry came first
     untimely    the first line whose :time contradicts that order, if any
+    unchecked   the line of each successful read whose nil result is taken as unknown
     """
 
     operations: tuple[Operation, ...]
@@ -51,15 +52,21 @@ class Recording:
     skipped: tuple[int, ...]
     order: Order
     untimely: int | None
+    unchecked: tuple[int, ...] = ()
 
 
 def load(
-    path: Path, model: str | None = None, init: str | None = None, porcupine: bool = False
+    path: Path,
+    model: str | None = None,
+    init: str | None = None,
+    porcupine: bool = False,
+    strict: bool = False,
 ) -> Recording:
     """Reads a file.  Raises BadInput: one sentence, with the line and the nearest right thing.
 
     model      a name, or a Python file
     porcupine  is a `:cas` that failed an answer?
+    strict     is a read of nil always checked?
     """
     source = open_source(path)
     notation, found, skipped = contents(source)
@@ -71,7 +78,7 @@ def load(
         found = _spelled(found, chosen.calls)
         _check_calls(found, chosen, source)
     found = by_key(found) if chosen.keyed else found
-    reader = chosen(found, init)
+    reader = chosen(found, init, strict)
     order, entries, positions = timed(found, source, coarse=notation == "log")
     reading = _Reading(source, reader, order, porcupine)
     operations = reading.all(entries, positions)
@@ -80,8 +87,21 @@ def load(
     guessed = model is None
     early = first_out_of_time(entries)
     untimely = source.line(early.at) if early else None
+    answered = (op for op in operations if op.outcome == "ok")
+    unchecked = sorted(
+        lines[op.responded or 0] for op in answered for _ in range(reader.unchecked_reads(op))
+    )
     return Recording(
-        operations, lines, notation, chosen.name, guessed, reader.obj, skipped, order, untimely
+        operations,
+        lines,
+        notation,
+        chosen.name,
+        guessed,
+        reader.obj,
+        skipped,
+        order,
+        untimely,
+        tuple(unchecked),
     )
 
 

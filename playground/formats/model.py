@@ -23,10 +23,12 @@ class HistoryModel:
 
     entries  all of the history
     init     what was given as the first state, if anything: one for all keys, or a map of them
+    strict   whether a read of nil is always checked
     """
 
     entries: Sequence[Entry]
     init: str | None = None
+    strict: bool = False
     obj: Sequential[Any] = field(init=False)
     name: ClassVar[str]
     calls: ClassVar[tuple[str, ...]]
@@ -53,6 +55,10 @@ class HistoryModel:
     def result(self, entry: Entry, op: Operation) -> Any:
         """What an "ok" says."""
         return UNKNOWN
+
+    def unchecked_reads(self, op: Operation) -> int:
+        """Count the reads in a successful operation whose results constrain nothing."""
+        return int(op.f == "read" and op.result is UNKNOWN)
 
 
 def first_state(words: str) -> Hashable:

@@ -11,6 +11,7 @@ from playground.formats.container_models import (
     UnorderedQueueModel,
 )
 from playground.formats.entries import Entry
+from playground.formats.keys import by_key
 from playground.formats.lock_models import MutexModel, OwnedMutexModel
 from playground.formats.model import HistoryModel
 from playground.formats.register_models import (
@@ -41,6 +42,7 @@ def guess(found: Sequence[Entry]) -> str | None:
     """The first model that has all of these calls; the answers tell a counter from a set."""
     calls = {entry.f for entry in found}
     possible = [name for name, model in MODELS.items() if calls <= set(model.calls)]
-    if possible[:1] == ["set"] and any(isinstance(e.value, int) for e in found if e.f == "read"):
-        return "counter"
+    if possible[:1] == ["set"]:
+        results = (entry.value for entry in by_key(list(found)) if entry.f == "read")
+        return "counter" if any(isinstance(result, int) for result in results) else "set"
     return possible[0] if possible else None

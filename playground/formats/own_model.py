@@ -18,6 +18,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -67,7 +68,19 @@ def own_model(path: str) -> type[HistoryModel]:
 
         def result(self, entry: Entry, op: Operation) -> Any:
             silent = entry.value is None and op.value is not None
-            return UNKNOWN if silent else plain(entry.value)
+            if silent:  # a function that returns None answers with the call's value
+                return op.value if self.strict else UNKNOWN
+            return plain(entry.value)
+
+        def unchecked_reads(self, op: Operation) -> int:
+            return int(op.result is UNKNOWN and op.f in self._queries)
+
+        @cached_property
+        def _queries(self) -> set[str]:
+            """The operations that are named like reads, or that answer with a value somewhere."""
+            return {"read", "get"} | {
+                e.f for e in self.entries if e.type == "ok" and e.value is not None
+            }
 
     return OwnModel
 

@@ -1,7 +1,8 @@
 """Registers, stores and transactions in recorded histories.
 
 `nil` as the answer of a read says nothing if the object can't hold nil, as in Knossos ("we don't
-know what the read was"); if it starts with nil, or somebody writes nil, it is a value.
+know what the read was"); if it starts with nil, or somebody writes nil, it is a value.  A strict
+model always takes it as a value.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ class RegisterModel(HistoryModel):
         return UNKNOWN
 
     def _may_hold_nil(self, key: Hashable) -> bool:
-        return self._nil_written or self.obj.at(key).initial is None
+        return self.strict or self._nil_written or self.obj.at(key).initial is None
 
     @cached_property
     def _nil_written(self) -> bool:
@@ -114,8 +115,13 @@ class MultiRegisterModel(HistoryModel):
             for f, key, value in _parts(entry)
         )
 
+    def unchecked_reads(self, op: Operation) -> int:
+        parts = zip(op.value if isinstance(op.value, tuple) else (), op.result, strict=False)
+        return sum(f in READS and result is UNKNOWN for (f, _, _), result in parts)
+
     def _may_hold_nil(self, key: Hashable) -> bool:
-        return self.obj.initial.get(key, self.obj.default) is None or key in self._nil_written
+        initial = self.obj.initial.get(key, self.obj.default)
+        return self.strict or initial is None or key in self._nil_written
 
     @cached_property
     def _nil_written(self) -> set[Hashable]:

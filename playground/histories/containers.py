@@ -182,9 +182,11 @@ def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
 
 @dataclass(frozen=True)
 class UnorderedQueue(Sequential[Map[Hashable, int]]):
-    """enqueue v, dequeue v: true if it was there.  dequeue None says nothing."""
+    """enqueue v, dequeue v: true if it was there.  dequeue None says nothing, or, if `strict`,
+    that the queue was empty."""
 
     initial: Map[Hashable, int] = Map()
+    strict: bool = False
     name = "unordered-queue"
     put = "enqueued"
     calls: ClassVar[tuple[str, ...]] = ("enqueue", "dequeue")
@@ -194,6 +196,8 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         match call.f:
             case "enqueue":
                 return state | {call.value: count + 1}, True
+            case "dequeue" if call.value is None:
+                return state, not any(state.values())
             case "dequeue":
                 return (state | {call.value: count - 1}, True) if count else (state, False)
         raise self.unknown_call(call)
@@ -202,7 +206,15 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         return call.f == "dequeue" and call.value is None
 
     def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
-        """What is said of one element says nothing of the others."""
+        """What is said of one element says nothing of the others, but emptiness concerns all."""
+        blank = [op for op in history if self.pure(op.call, op.result) and op.outcome != "fail"]
+        if self.strict and any(op.outcome == "ok" for op in blank):
+            if any(op.outcome != "ok" for op in blank):
+                raise BadHistory(
+                    "a dequeue without an answer may have removed any element, so empty results "
+                    "can't be checked; leave out --strict"
+                )
+            return ((self, history),)
         found: dict[Hashable, list[Operation]] = {}
         for op in history:
             if not self.pure(op.call, op.result):

@@ -189,3 +189,46 @@ def test_bad_input_is_one_sentence_and_status_2(
     assert (ran.status, ran.out) == (2, "")
     [line] = ran.err.splitlines()
     assert words in line
+
+
+def sequential(tmp_path, *operations):
+    """Write a history of (function, argument, result) triples."""
+    path = tmp_path / "history.edn"
+    entry = "{{:process 0 :type :{} :f :{} :value {}}}\n".format
+    path.write_text("".join(entry("invoke", f, a) + entry("ok", f, r) for f, a, r in operations))
+    return path
+
+
+@pytest.mark.parametrize(
+    ("options", "write", "read"),
+    [
+        ("--init 0", ("write", "1"), ("read", "nil")),
+        ("--init 0 --guarantee sequential", ("write", "1"), ("read", "nil")),
+        ("--init 0", ("write", "[:x 1]"), ("read", "[:x nil]")),
+        ("--init 0", ("cas", "[0 1]"), ("read", "nil")),
+        ("--init 0", ("txn", "[[:w :x 1]]"), ("txn", "[[:r :x nil]]")),
+        ("--model set", ("add", "1"), ("read", "nil")),
+        ("--model counter", ("add", "1"), ("read", "nil")),
+        ("--model unordered-queue", ("enqueue", "1"), ("dequeue", "nil")),
+    ],
+)
+def test_a_read_of_nil_is_reported_and_fails_if_strict(cli, tmp_path, options, write, read):
+    path = sequential(tmp_path, (*write, write[1]), (*read, read[1]))
+    command = ["lincheck", path, *options.split()]
+    ran = cli(*command)
+    assert ran.status == 0 and "1 read went unchecked (line 4)" in ran.out
+    assert cli(*command, "--json").json["unchecked_reads"] == 1
+    strict = cli(*command, "--strict")
+    assert strict.status == 1 and "unchecked" not in strict.out
+
+
+def test_strict_accepts_nil_from_an_emptied_queue(cli, tmp_path):
+    path = sequential(tmp_path, ("enqueue", 1, 1), ("dequeue", "nil", 1), ("dequeue", "nil", "nil"))
+    assert cli("lincheck", path, "--model", "unordered-queue", "--strict").status == 0
+
+
+@pytest.mark.parametrize(("result", "model"), [("[0 1]", "counter"), ("[0 [1]]", "set")])
+def test_keyed_counters_and_sets_are_told_apart(cli, tmp_path, result, model):
+    path = sequential(tmp_path, ("add", "[0 1]", "[0 1]"), ("read", "[0 nil]", result))
+    ran = cli("lincheck", path, "--json")
+    assert (ran.status, ran.json["model"]) == (0, model)
