@@ -33,6 +33,7 @@ def test_it_teaches_plays_as_it_states_reads_well_and_can_be_saved(
     assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (
         "what expects nothing can't fail"
     )
+    assert one.warnings() == []
     assert not SIGNS.search(told)
 
     again = Playback(parse(dump(as_scenario(one.session, "Saved")), Path("saved.toml")))

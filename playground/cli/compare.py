@@ -98,6 +98,8 @@ def tell(side_by_side: SideBySide) -> int:
     for name, compared in end:
         failed |= not compared.ok
         say(f"{name}: {expectation(compared)}", "" if compared.ok else "bad", indent=2, hang=2)
+    for warning in side_by_side.warnings():
+        say(f"Warning: {warning}.", "warn")
     return int(failed)
 
 
@@ -159,6 +161,7 @@ def result(script: str, side_by_side: SideBySide, until: int | None = None) -> d
         "lanes": {name: _lane(side_by_side, name) for name in side_by_side.sessions},
         "steps": steps,
         "expectations": compared,
+        "warnings": side_by_side.warnings(),
     }
 
 

@@ -87,6 +87,8 @@ class PlaybackPrinter:
         session = self._playback.session
         for row in captioned(session, (columns() or BROAD) - 2, plainly=True):
             print(f"  {shown(plain(row))}".rstrip())
+        for warning in self._playback.warnings():
+            say(f"Warning: {warning}.", "warn")
         return _judge(compared)
 
     def _summary(self) -> Iterable[str]:

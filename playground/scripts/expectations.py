@@ -109,16 +109,29 @@ def compare(session: Session, step: int, what: str, expected: Any) -> list[Expec
 
 
 def surprises(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:
-    """The properties that broke without an excuse, as if each were expected to hold, but for those
-    of which a table says that they break."""
-    told = [what.lower() for table in tables for what, word in table.items() if word == "violated"]
-    known = {p.name: {p.name.lower(), *map(str.lower, p.ids)} for p in session.properties}
-    found = [b.property for b in bugs(session.state, session.properties)]
+    """Return a failed expectation for each bug in a run that expects no violation at all."""
+    if _expected_violations(session, tables):
+        return []
+    found = bugs(session.state, session.properties)
+    return [Expectation(0, bug.property, "holds", "violated", False) for bug in found]
+
+
+def further_violations(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return a warning for each unmentioned bug in a run that expects another violation.
+
+    These are not failures: a fault often violates several properties, and protocols gain new ones.
+    """
+    expected = _expected_violations(session, tables)
     return [
-        Expectation(0, name, "holds", "violated", False)
-        for name in found
-        if known[name].isdisjoint(told)
+        f'{bug.property} is violated, too; to expect that, add {bug.property} = "violated"'
+        for bug in bugs(session.state, session.properties)
+        if expected and bug.property not in expected
     ]
+
+
+def _expected_violations(session: Session, tables: Iterable[Mapping[str, Any]]) -> set[str]:
+    keys = {key.lower() for table in tables for key, word in table.items() if word == "violated"}
+    return {p.name for p in session.properties if keys & {*map(str.lower, (p.name, *p.ids))}}
 
 
 def _property(session: Session, name: str) -> Property:

@@ -12,7 +12,14 @@ from warnings import warn_explicit
 from playground.catalog import catalog
 from playground.catalog.scenario import Question, Scenario, ScenarioFile, ScenarioStep
 from playground.core import CannotStep
-from playground.scripts.expectations import Expectation, check, compare, flat, surprises
+from playground.scripts.expectations import (
+    Expectation,
+    check,
+    compare,
+    flat,
+    further_violations,
+    surprises,
+)
 from playground.scripts.fields import node_and_field
 from playground.scripts.proof import proof
 from playground.session.branch import Branch
@@ -272,9 +279,16 @@ class Playback:
         return [*self._compared(0, self.scenario.end, "end"), *self.surprises()]
 
     def surprises(self) -> list[Expectation]:
-        """Bugs that the scenario does not speak of."""
-        tables = (self.scenario.end, *(step.expect for step in self.scenario.step))
-        return surprises(self.session, tables)
+        """Return the bugs of a scenario that expects no violation."""
+        return surprises(self.session, self._tables)
+
+    def warnings(self) -> list[str]:
+        """Describe the bugs besides the violations that the scenario expects."""
+        return further_violations(self.session, self._tables)
+
+    @property
+    def _tables(self) -> list[dict[str, Any]]:
+        return [self.scenario.end, *(step.expect for step in self.scenario.step)]
 
     def _compared(self, step: int, table: dict[str, Any], *keys: str | int) -> list[Expectation]:
         found = []

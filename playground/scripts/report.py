@@ -32,6 +32,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
         "state": state(session),
         "expectations": compared,
         "pictures": as_json(session),
+        "warnings": playback.warnings(),
     }
 
 

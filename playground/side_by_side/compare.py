@@ -211,9 +211,20 @@ class SideBySide:
             for what, expected in flat(session, lane.end):
                 compared = expectations.compare(session, 0, what, expected)
                 found += [(lane.name, e) for e in compared]
-            steps = (step.expect.get(lane.name, {}) for step in self.file.comparison.step)
-            found += [(lane.name, e) for e in expectations.surprises(session, (lane.end, *steps))]
+            found += [(lane.name, e) for e in expectations.surprises(session, self._tables(lane))]
         return found
+
+    def warnings(self) -> list[str]:
+        """Describe the bugs besides the violations that each lane expects."""
+        further = expectations.further_violations
+        return [
+            f"{lane.name}: {warning}"
+            for lane in self.lanes
+            for warning in further(self.sessions[lane.name], self._tables(lane))
+        ]
+
+    def _tables(self, lane: Lane) -> list[dict[str, object]]:
+        return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
     def _meant(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
         """A line in the words of a lane: none or several, if it is one word.  `keys` say where in

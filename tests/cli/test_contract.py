@@ -33,7 +33,7 @@ def test_play_prints_one_object_with_everything_that_happened(cli: Cli) -> None:
     assert ran.status == 0 and ran.err == ""
     assert list(ran.json) == [
         "scenario", "protocol", "verdict", "events", "properties", "outside", "cost", "state",
-        "expectations", "pictures",
+        "expectations", "pictures", "warnings",
     ]  # fmt: skip
     assert ran.json["protocol"] == "consensus/paxos" and ran.json["verdict"] == "pass"
     assert ran.json["outside"] == []
