@@ -86,6 +86,7 @@ NOTATION: tuple[tuple[str, str], ...] = (
     ("clock p1 rate=0.5", "a local clock goes wrong: rate=, offset= or strobe"),
     ("step", "one step of the fair schedule"),
     ("run fifo 20", "20 steps of it"),
+    ("run live 100", "up to 100 steps of the live schedule, like a real cluster"),
     ("run bivalent 100", "100 steps that keep two decisions possible, if there is a way"),
     ("seed 7 random 100", "100 random steps; the same seed gives the same ones"),
     ("finish", "heal and release everything, and run fairly to the end"),

@@ -15,7 +15,7 @@ has left none of them; else it is as the theory says.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
 from typing import Any, Literal, NamedTuple, TypeVar
 
 from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
@@ -24,7 +24,8 @@ from playground.core.ranks import canonical, overtaking
 from playground.protocol import Model, Property
 from playground.protocol.model import CARRIED, Assumption
 from playground.session.history import History
-from playground.session.schedule import FairSchedule
+from playground.session.live import LiveSchedule, Steady
+from playground.session.schedule import FairSchedule, Schedule
 from playground.session.state import BrokenProperty, State
 from playground.session.transitions import MessageAction, SessionAction, advance, is_choice
 
@@ -32,6 +33,9 @@ Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
 PATIENCE = 5_000
 """Steps of a fair run that are tried before a goal is called open."""
+
+LIVE = 1_000
+"""Steps of the live schedule that are tried where the fair run is no guide."""
 
 STORM = 20
 """Rounds of timers after which a fair run counts as an endless series of needless timeouts."""
@@ -68,7 +72,9 @@ def verdicts(history: History, properties: tuple[Property, ...]) -> Slowly[dict[
     if not state.step:  # nobody has asked for anything yet
         return {p.name: "violated" if p.name in broken else _first(p, state) for p in properties}
     future = (yield from look_ahead(state, properties)) if unreached else None
-    circled = yield from goes_round(history, {p.name for p in unreached})
+    circled = yield from goes_round(
+        history, {p.name for p in unreached}, future.goals if future else ()
+    )
     words: dict[str, Word] = {}
     for p in properties:
         if p.name in broken:
@@ -202,21 +208,36 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]
         if flight.held:
             state = advance(state, MessageAction("release", flight.key), monitor).state
     run = FairRun(lambda state: names <= set(state.goals))
-    for _ in range(PATIENCE):
+    end = yield from _follow(run, state, monitor, PATIENCE)
+    if run.storm or (end.clock.hinted and (run.period or 0) > 1):
+        # The fair run kept deposing healthy leaders, which says nothing about the protocol.
+        steady = Steady()
+        live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
+        end = yield from _follow(live, state, monitor, LIVE)
+        return Future(1 if steady(end) else run.period, end.goals)
+    return Future(run.period, end.goals)
+
+
+def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Slowly[State]:
+    """Return the state after up to so many steps of a schedule."""
+    for _ in range(steps):
         yield
-        deed = run.next(state)
+        deed = schedule.next(state)
         if deed is None:
             break
         try:
             state = advance(state, deed, monitor).state
         except CannotStep:  # a fault of the protocol's code, which is told when it is met
             break
-    return Future(run.period, state.goals)
+    return state
 
 
-def goes_round(history: History, goals: set[str]) -> Slowly[set[str]]:
+def goes_round(
+    history: History, goals: set[str], reachable: Iterable[str] = ()
+) -> Slowly[set[str]]:
     """Those of the goals that have not been reached since the run went round in a circle without
-    them: a state of some node came back, while only the schedule and the users chose."""
+    them: a state of some node came back, while only the schedule and the users chose.  A cycle
+    that changes no node, such as a heartbeat, does not count against `reachable` goals."""
     if not goals:
         return set()
     memory = min(MEMORY, IN_FLIGHT // (len(history.state.flights) + 1))
@@ -227,10 +248,12 @@ def goes_round(history: History, goals: set[str]) -> Slowly[set[str]]:
     rounds = history.state.world.rules.model.timing == "rounds"
     reached: dict[str, int] = {}  # last at this step
     circled: set[str] = set()
+    changed = first  # the last step that changed a node
     for step, state in _states(history, first + 1):
         yield
         reached |= dict.fromkeys(state.goals, step)
         circled -= set(state.goals)
+        changed, world = step if state.world.nodes != world.nodes else changed, state.world
         if not _natural(history.deed(step)):  # somebody has broken the circle
             seen.clear()
             circled.clear()
@@ -238,7 +261,8 @@ def goes_round(history: History, goals: set[str]) -> Slowly[set[str]]:
             continue
         form = canonical(state.world)
         if form != last and form in seen and not overtaking(seen[form][1], state.world):
-            circled |= {g for g in goals if reached.get(g, -1) < seen[form][0]}
+            missed = goals if seen[form][0] < changed else goals.difference(reachable)
+            circled |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
         seen[form] = step, state.world
         last = form
     return circled

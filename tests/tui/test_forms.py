@@ -105,9 +105,11 @@ async def test_a_run_waits_for_whoever_fills_in_a_form() -> None:
         assert d.play.auto.running
         await d.press("c")
         there = d.step
-        assert d.where == "FormScreen" and not d.play.auto.running
+        await d.pilot.pause(0.5)
+        assert d.where == "FormScreen" and d.step == there
         await d.press("enter")
-        assert d.step == there + 1 and d.log()[-1].startswith("crash ")
+        await d.until(lambda: d.step > there + 1)
+        assert d.play.game.session.history.at(there + 1).world.down
 
 
 @on_screen

@@ -277,6 +277,17 @@ async def test_it_runs_until_it_is_paused() -> None:
             assert "▶ " not in d.text()
 
 
+@on_screen
+async def test_an_idle_run_goes_on_with_the_next_request() -> None:
+    async with playing("broadcast/cbcast") as d:
+        await d.press("plus", "plus", "plus", "r")
+        await d.until(lambda: "▶ idle" in d.text())
+        step = d.step
+        d.play.commands.act("ask p1 Broadcast m=z")
+        await d.until(lambda: d.step == step + 3)
+        assert not d.play.game.session.state.flights
+
+
 # ---- what is seen
 
 

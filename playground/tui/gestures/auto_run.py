@@ -1,15 +1,19 @@
-"""The session runs by itself, step after step."""
+"""The live schedule on the screen: one step at a time, or continuously."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
 from textual.app import App
+from textual.screen import ModalScreen
 from textual.timer import Timer
 
+from playground.core import CannotStep
 from playground.session.state import State
+from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
 from playground.tui.gestures.part import Part
+from playground.tui.keys.actions import key_of
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
@@ -24,6 +28,10 @@ WAITING = 3
 """Writes that may wait for the terminal before another frame: about a frame."""
 
 
+_ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
+"""Actions whose names differ from their commands."""
+
+
 def unsent(app: App[Any]) -> int:
     """How many writes wait for the terminal to take them.  Textual keeps them to itself."""
     writer = getattr(app._driver, "_writer_thread", None)
@@ -32,22 +40,49 @@ def unsent(app: App[Any]) -> int:
 
 
 class AutoRun(Part):
-    """A run that goes on until a key ends it."""
+    """A run that goes on until a key ends it.  It waits during dialogs and while the nodes are
+    idle, so that requests and faults can be added to a running cluster."""
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
         self._ticking: Timer | None = None
-        self._speed = 1
+        self._speed = SPEEDS.index(5)
+        self._idle: State | None = None  # in which this run found nothing to do
         self._reached: State | None = None  # by the last tick of this run
 
     @property
     def running(self) -> str:
         """ "▶ 5 steps/s" while it runs."""
-        return f"▶ {SPEEDS[self._speed]} steps/s" if self._ticking else ""
+        if self._ticking is None:
+            return ""
+        return f"▶ {SPEEDS[self._speed]} steps/s" if self.moving else "▶ idle"
+
+    @property
+    def moving(self) -> bool:
+        return self._ticking is not None and self.play.game.session.state is not self._idle
+
+    def step(self) -> None:
+        """Take one step of the live schedule, or say why there is none."""
+        if self._can_step():
+            self.play.commands.act(c.RunCommand("live", 1))
+        else:
+            self.explain_idle()
+
+    def explain_idle(self) -> None:
+        session = self.play.game.session
+        why = why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
+        self.play.notice(why, wrong=False)
+
+    def _can_step(self) -> bool:
+        session = self.play.game.session
+        try:
+            return session.schedule(c.RunCommand("live", 1)).next(session.state) is not None
+        except CannotStep:  # a handler fails, which taking the step reports
+            return True
 
     def run_or_pause(self) -> None:
         if self._ticking is None:
-            self._reached = None
+            self._reached = self._idle = None
             self._start()
         else:
             self.pause()
@@ -74,11 +109,20 @@ class AutoRun(Part):
     def _tick(self) -> None:
         """One frame; at a high speed several steps of it.  None while the terminal, at the end of a
         slow line, has not even taken those before it: they would go on after a key that ends it."""
-        if unsent(self.play.app) > WAITING:
+        app = self.play.app
+        if not self.moving or unsent(app) > WAITING or isinstance(app.screen, ModalScreen):
             return
+        if not self._can_step():
+            self._idle = self.play.game.session.state
+            self.play.sync(self.play.since)
+            self.explain_idle()
+            return
+        if self._idle is not None:
+            self._idle = None
+            app.clear_notifications()  # the nodes are no longer waiting
         broken = len(self.play.game.session.state.broken)
         steps = max(1, SPEEDS[self._speed] // FRAMES)
-        command = c.StepCommand() if steps == 1 else c.RunCommand("fifo", steps)
+        command = c.RunCommand("live", steps)
         wrong = self.play.commands.do(command, self.play.game.session.state is self._reached)
         self._reached = self.play.game.session.state
         if wrong or len(self.play.game.session.state.broken) > broken:

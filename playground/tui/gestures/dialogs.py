@@ -38,8 +38,6 @@ class Dialogs(Part):
         """`look` says under the fields what would come of it.  A run waits, as the form is about
         what is there now."""
         session = self.play.game.session
-        if self.play.auto.running:
-            self.play.auto.run_or_pause()
         make, say = partial(maker, session), self.play.commands.say
         try:
             screen = form_screen.FormScreen(make, say, values or {}, look, self._used)

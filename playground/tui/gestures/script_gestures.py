@@ -37,7 +37,7 @@ class ScriptGestures(Part):
             self.play.query_one(Tabs).mark("story")
             return
         if self.play.game.playback is None or not self.play.game.playback.total:
-            self.play.commands.act("step")
+            self.play.auto.step()
             return
         if self.play.story.reveal():
             self.show_answer()

@@ -62,6 +62,7 @@ class Searching(Part):
         session = self.play.game.session
         if self._search is not None:
             return "a search is under way; esc stops it"
+        self.play.auto.pause()  # the result is a branch from this moment
         try:
             aim = search_request.read(session, typed)
             moment = self.moment()

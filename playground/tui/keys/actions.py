@@ -99,7 +99,7 @@ PLAY: tuple[UserAction, ...] = (
                "Cut links: two sides, or one direction.", 50),
     UserAction("link.heal", "heal", "P", "heal", "Mend all links, or one.", 10),
     UserAction("run.step", "step", "s", "step", "One step of the fair schedule: oldest first.", 42),
-    UserAction("run.run", "run", "r", "run", "Step after step; again, or space: pause.", 38),
+    UserAction("run.run", "run", "r", "run", "Run like a real cluster; again: pause.", 38),
     UserAction("run.until", "until", "R", "until", "Run until a condition holds.", 7),
     UserAction("run.faster", "faster", "plus,greater_than_sign", "faster",
                "Run at a higher speed."),

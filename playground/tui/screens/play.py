@@ -306,7 +306,7 @@ class Play(QuizScreen):
 
     def judge_soon(self) -> None:
         """Verdicts not while it runs by itself: the next step comes too soon."""
-        if self.auto.running:
+        if self.auto.moving:
             self.judge.no_more()
         else:
             self.judge.soon()

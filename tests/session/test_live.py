@@ -1,0 +1,195 @@
+"""The live schedule, and what a session says when nothing can happen."""
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.scripts.save import script
+from playground.scripts.simulate import Plan, simulate, workload
+from playground.session.session import Session
+from playground.session.verdicts import bugs
+from playground.session.waiting import why_idle
+from tests.helpers import played, session
+
+RUN = "run live 250"
+SUBMIT, CALL = "ask p3 Submit command=", "ask c1 Call f=write value="
+
+
+def values(run, field):
+    return {getattr(node, field) for node in run.world.nodes.values()}
+
+
+def isolate(run, pid):
+    return f"cut {{{pid}}} | {{{','.join(p for p in run.world.nodes if p != pid)}}}"
+
+
+@pytest.mark.parametrize(
+    ("protocol", "setup", "field", "first", "second"),
+    [
+        ("raft", {}, "term", 1, 2),
+        ("raft", {"n": 5, "prevote": True}, "term", 1, 2),
+        ("raft_lease", {}, "term", 1, 2),
+        ("viewstamped_replication", {"n": 5}, "view", 0, 1),
+        ("multi_paxos", {"n": 5}, "leader", "p1", "p2"),
+    ],
+)
+def test_a_leader_stays_until_it_is_cut_off_and_then_its_successor_stays(
+    protocol, setup, field, first, second
+):
+    run = played(protocol, RUN, setup=setup)
+    assert values(run, field) == {first}
+    for line in (isolate(run, "p1"), RUN, "heal", RUN):
+        run.say(line)
+    assert values(run, field) == {second}
+
+
+@pytest.mark.parametrize("crash", [False, True])
+@pytest.mark.parametrize(
+    ("protocol", "setup", "leader", "ask"),
+    [
+        ("raft", {"n": 5}, "p1", SUBMIT),
+        ("multi_paxos", {"n": 5}, "p1", SUBMIT),
+        ("paxos_primary", {"n": 5}, "p1", SUBMIT),
+        ("viewstamped_replication", {"n": 5}, "p1", SUBMIT),
+        ("pbft", {"f": 2}, "r0", CALL),
+        ("hotstuff", {"f": 2}, "r2", CALL),
+        ("hotstuff_chained", {}, "r1", CALL),
+        ("virtual_synchrony", {"n": 5, "first": 5}, "p1", "ask p3 Broadcast m="),
+    ],
+)
+def test_requests_succeed_after_the_leader_fails(protocol, setup, leader, ask, crash):
+    run = played(protocol, ask + "A", RUN, setup=setup)
+    for line in (f"crash {leader}" if crash else isolate(run, leader), RUN, ask + "B", RUN):
+        run.say(line)
+    assert [request.reply is not None for request in run.state.requests] == [True, True]
+    if not crash:
+        run.say("heal")
+        run.say(RUN)
+    assert run.reached(run.state) and not run.state.broken and not run.outside()
+
+
+@pytest.mark.parametrize("protocol", names())
+def test_every_workload_reaches_its_goals_inside_the_model(protocol):
+    run = session(protocol)
+    for line in workload(run):
+        run.say(line)
+    run.settle()
+    assert run.reached(run.state)
+    assert not run.outside() and not bugs(run.state, run.properties)
+
+
+@pytest.mark.parametrize("protocol", ["raft", "multi_paxos"])
+def test_single_steps_undo_and_replay_continue_the_same_way(protocol):
+    before = [SUBMIT + "A", "run live 30", "cut {p1} | {p2,p3}", "run live 60", "heal"]
+    whole = played(protocol, *before, "run live 60")
+    single = played(protocol, *before, *["run live 2", "undo"] * 60)
+    replayed = played(protocol, *script(played(protocol, *before)), "run live 60")
+    assert whole.state == single.state == replayed.state
+
+
+def test_one_lost_heartbeat_causes_no_election():
+    run = played("raft", "run live 10", "drop AppendEntries p1>*", RUN)
+    assert values(run, "term") == {1}
+
+
+def test_restarting_a_timer_is_no_crash_point():
+    run = played("raft", "fire p1 ElectionTimeout", "crash p2 after=2", "deliver RequestVote p1>p2")
+    assert "Vote" in run.state.sent
+
+
+def test_a_backlog_does_not_stall_a_healed_cluster():
+    run = played("paxos", "ask p1 Propose value=A")
+    for line in (isolate(run, "p1"), RUN, "heal", "run live 40"):
+        run.say(line)
+    assert run.reached(run.state) and len(run.state.flights) > 500
+    run.say("run live 3000")
+    assert len(run.state.flights) < 5
+
+
+def test_a_detector_that_must_be_perfect_suspects_only_crashed_nodes():
+    setup = {"wait": "all_or_suspected"}
+    run = played("round_synchronizer", "cut {p1} | {p2,p3}", "crash p3", RUN, setup=setup)
+    assert set(run.state.reports) == {("p1", "p3"), ("p2", "p3")}
+
+
+def test_the_membership_service_excludes_a_crashed_sequencer():
+    run = played("abcast_sequencer", "crash p1", "ask p2 Broadcast m=a", RUN)
+    assert run.world.nodes["p3"].members == ("p2", "p3") and run.reached(run.state)
+
+
+def test_endless_traffic_does_not_starve_a_timer(tmp_path):
+    (tmp_path / "rally.py").write_text('''"""Rally."""
+from playground.protocol import Message, Model, Role, Timer, upon
+class Ball(Message): pass
+class Whistle(Timer): pass
+class Player(Role):
+    other: str
+    over: bool = False
+    def start(self):
+        self.send(Ball(), to=self.other)
+        self.set_timer(Whistle())
+    @upon(Ball)
+    def hit(self, src):
+        self.send(Ball(), to=src)
+    @upon(Whistle)
+    def stop(self):
+        self.over = True
+def model(nodes):
+    return Model()
+def setup():
+    return [Player("a", "b"), Player("b", "a")]
+''')
+    run = Session(load(str(tmp_path / "rally.py")))
+    run.say(RUN)
+    assert values(run, "over") == {True}
+
+
+def test_a_live_simulation_of_raft_holds_one_election():
+    summary = simulate(Plan(load("raft"), policy="live"))
+    assert summary.cost()["messages"]["RequestVote"] == 2
+    assert summary.verdicts()["committed"] == {"reached": 1}
+
+
+def test_finish_ends_where_the_fair_schedule_would_elect_forever():
+    run = played("raft", "fire p1 ElectionTimeout", "deliver RequestVote p1>p3")
+    run.say("fire p3 ElectionTimeout")
+    for message in ("RequestVote p3>p2", "Vote p2>p3", "AppendEntries p3>p2", "Appended p2>p3"):
+        run.say(f"deliver {message}")
+    run.say("ask p3 Transfer to=p2")
+    run.say("deliver TimeoutNow p3>p2")
+    run.say("deliver RequestVote p2>p3")
+    run.say("fire p3 ElectionTimeout")
+    run.say("finish")
+    assert run.reached(run.state) and values(run, "term") == {4}
+
+
+@pytest.mark.parametrize("protocol", ["raft", "viewstamped_replication"])
+def test_heartbeats_are_no_livelock(protocol):
+    run = played(protocol, "run live 60", "ask p1 Submit command=A")
+    assert run.verdicts()["committed"] == "open"
+    for line in (isolate(run, "p1"), RUN, SUBMIT + "B", RUN):
+        run.say(line)
+    assert run.verdicts()["committed"] == "blocked"
+
+
+@pytest.mark.parametrize("protocol", ["multi_paxos", "viewstamped_replication", "paxos_primary"])
+def test_committed_waits_for_an_open_command(protocol):
+    run = played(protocol, SUBMIT + "A", "finish", "ask p1 Submit command=B", "drop * p1>*")
+    assert not run.reached(run.state)
+    run.say("finish")
+    assert "B" in run.world.nodes["p2"].log.values() and run.reached(run.state)
+
+
+@pytest.mark.parametrize(
+    ("protocol", "lines", "said"),
+    [
+        ("pbft", [], "waiting for a request (Call): `ask`"),
+        ("multi_paxos", ["crash p1"], "failure detector: `run live 100`"),
+        ("cbcast", ["ask p1 Broadcast m=a", "hold * p1>p2", RUN], "held: `release`"),
+        ("cbcast", ["cut p1>p2", "ask p1 Broadcast m=a", RUN], "partition: `heal`"),
+        ("ricart_agrawala", ["crash p2", "ask p1 Enter", RUN], "p2 is down: `recover`"),
+        ("ricart_agrawala", ["ask p1 Enter", "drop * p1>*"], "p1 is waiting for a result"),
+    ],
+)
+def test_an_idle_run_says_what_helps(protocol, lines, said):
+    run = played(protocol, *lines)
+    assert said in why_idle(run.state, run.properties)
