@@ -20,6 +20,7 @@ from functools import lru_cache
 from itertools import combinations
 from typing import Any, NamedTuple
 
+from playground.protocol.display import label_as
 from playground.protocol.events import Decision, Event, Input, Pid
 from playground.protocol.model import TRUST
 from playground.protocol.observations import traces
@@ -45,6 +46,9 @@ class Delivered(Decision):
 
     m: Payload
     sender: Pid
+
+
+label_as(Delivered, "{m} · from {sender}")
 
 
 history = traces(Broadcast, Delivered)

@@ -76,7 +76,7 @@ def tally(votes: Sized | int, needed: int) -> str:
     return f"{count}/{needed}{' ✓' * (count >= needed)}"
 
 
-def until(expiry: Instant | None, now: Instant) -> str:
+def expiry_label(expiry: Instant | None, now: Instant) -> str:
     """The state of a lease: "until 12", "expired 12", or "" if there is none."""
     if expiry is None:
         return ""

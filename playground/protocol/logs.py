@@ -18,7 +18,9 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
+from playground.protocol.display import describe, label_as
 from playground.protocol.events import Decision, Input, Output
+from playground.protocol.labels import SEPARATOR
 from playground.protocol.observations import inputs, outputs, trace
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import (
@@ -50,6 +52,9 @@ class Committed(Decision):
 
     slot: Slot
     command: Command
+
+
+label_as(Committed, lambda c: f"#{c.slot} {command_label(c.command)}")
 
 
 class Confirm(Input):
@@ -148,8 +153,9 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
         held = {pid: log[slot] for pid, log in entries.items() if slot in log}
         clash = len({command for pid, command in held.items() if slot <= done[pid]}) > 1
         for pid, command in held.items():
-            final = Cell(f"{said(command)} ✗", "bad") if clash else Cell(f"{said(command)} ✓", "")
-            tentative = Cell(f"{said(command)} ?", "dim")
+            label = command_label(command)
+            final = Cell(f"{label} ✗", "bad") if clash else Cell(f"{label} ✓", "")
+            tentative = Cell(f"{label} ?", "dim")
             cells[pid, str(slot)] = final if slot <= done[pid] else tentative
     return grid("slot", entries, map(str, slots), cells)
 
@@ -175,6 +181,13 @@ def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None =
     also = " and holds no open command" if caught_up else ""
     doc = f"A command is committed, and every running {names} knows all commits{also}."
     return replace(committed, doc=doc)
+
+
+def command_label(command: Command) -> str:
+    """A command as an entry of a log: the first part of its label."""
+    if command is None or isinstance(command, str):
+        return said(command)
+    return describe(command).partition(SEPARATOR)[0]
 
 
 def said(command: Command) -> str:

@@ -61,7 +61,15 @@ class Executed(Output):
     number: int
 
 
-label_as(Call, lambda call: call.f if call.value is None else f"{call.f} {describe(call.value)}")
+def call_label(f: str, value: Value) -> str:
+    return f if value is None else f"{f} {describe(value)}"
+
+
+def result_label(result: Value) -> str:
+    return "ok" if result is None else describe(result)
+
+
+label_as(Call, lambda call: call_label(call.f, call.value))
 label_as(Executed, "#{slot} · request {number} of {client}")
 
 

@@ -14,7 +14,7 @@ from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
 from playground.views.pictures import stacked, unfolded
 
-PLAIN = str.maketrans("├┤─→✗✓☠", "[]-=!+!")
+PLAIN = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
 PLAIN_GRAPH = PLAIN | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
 """Signs that a picture has on the screen, and what stands for them where it may be read aloud."""
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from math import ceil
+
 from playground.core import Fire
 from playground.protocol import Instant, Pid, Timer
 from playground.protocol.display import describe
@@ -11,6 +13,9 @@ from playground.session.state import State
 from playground.text.styled_text import short, visible
 from playground.values import Record, naturally
 
+BAR = 3
+"""Segments of a countdown bar."""
+
 
 class TimerView(Record):
     """text     "Check p1"
@@ -18,6 +23,7 @@ class TimerView(Record):
     when     "at 12", as the clock of the node will show then, or "due"; "" where there is no time
     new      has it just been set?
     command  the line that makes it run out
+    bar      how much of its nominal duration is left, as in "▰▰▱"; "" where there is real time
     """
 
     text: str
@@ -25,6 +31,7 @@ class TimerView(Record):
     when: str = ""
     new: bool = False
     command: str = ""
+    bar: str = ""
 
     @property
     def brief(self) -> str:
@@ -46,7 +53,16 @@ def timer_view(state: State, pid: Pid, timer: Timer, new: bool = False) -> Timer
     text = visible(describe(timer.bare))
     time, due = state.world.time, _due(state, pid, timer)
     when = "" if time is None else "due" if time.is_due(pid, timer) else f"at {short(due)}"
-    return TimerView(text, dotted(timer.path), when, new, spell(state, Fire(pid, timer)))
+    command = spell(state, Fire(pid, timer))
+    return TimerView(text, dotted(timer.path), when, new, command, _bar(state, pid, timer))
+
+
+def _bar(state: State, pid: Pid, timer: Timer) -> str:
+    countdown = state.clock.running.get((pid, timer))
+    if state.world.time is not None or countdown is None or countdown.duration <= 0:
+        return ""
+    left = ceil(BAR * (countdown.due - state.clock.now) / countdown.duration)
+    return ("▰" * min(left, BAR)).ljust(BAR, "▱")
 
 
 def _due(state: State, pid: Pid, timer: Timer) -> Instant | None:

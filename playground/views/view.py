@@ -157,7 +157,7 @@ class NodeViews:
         old, new = before.world, now.world
         rest = (
             *(old.timers, new.timers, old.programs, new.programs),
-            *(now.told, new.fuses, new.corrupt, new.time, new.cuts),
+            *(now.told, new.fuses, new.corrupt, new.time, now.clock, new.cuts),
         )
         last = session.history.at(max(now.step - 1, 0)).world
         moved = _moved(last, new)
@@ -266,6 +266,8 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
     if not envelope.genuine or unproved(envelope.message, auth, envelope.dst) is not None:
         flags.append("bad tag")
     why = why_not(state, flight) or ""
+    if envelope.dst in state.world.choosing:
+        why = why.partition(": ")[0]  # its pane lists the options
     message = envelope.message
     return QueueRow(
         flight.key,
@@ -287,6 +289,8 @@ def in_brief(why: str) -> str:
         return "not first"
     if " has no room " in why:
         return f"{why.rpartition(' on ')[2]} full"
+    if why.endswith(" has to choose first"):
+        return "choosing"
     return "cut" if why.endswith(" is cut") else why.replace(" is down", " down")
 
 

@@ -23,6 +23,7 @@ from typing import Any
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Record, Role, System, Verdict
 from playground.protocol import always, at_most_one_per, initially, layer, services, upon
 from playground.protocol.broadcast import Broadcast, Delivered
+from playground.protocol.display import Pane, describe, label_as, layer_pane
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
 
 
@@ -62,6 +63,19 @@ class Replica(services.Client):
         if sender == self.pid and m == self.asked:
             self.asked = None
             self.output(Returned(result))
+
+    def __pane__(self) -> Pane:
+        order = layer_pane(self, "order")
+        return Pane(
+            order.status,
+            leads=order.leads,
+            state=self.state,
+            applied=self.updates,
+            pending=self.asked,
+        )
+
+
+label_as(Update, lambda u: u.f if u.value is None else f"{u.f} {describe(u.value)}")
 
 
 def setup(

@@ -29,6 +29,7 @@ from collections.abc import Iterable
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, pids, showpiece, stable, upon
+from playground.protocol.display import OnDisk, Pane, as_log, as_pairs, describe, label_as
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol.replies import answers, no_reply
 
@@ -108,6 +109,13 @@ class Client(Role):
         """It gives up what has not been answered: nobody knows whether that took effect."""
         self.home, self.pending = to, None
         self.cancel_timer(Retry())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            pending=self.pending and _operation(self.pending),
+            home=self.home,
+            seen=as_pairs(self.seen),
+        )
 
 
 def covers(known: Known, seen: Known) -> bool:
@@ -196,6 +204,29 @@ class Server(Role):
     def hear(self, src: Pid, start: int, committed: Log, tentative: Log) -> None:
         """What comes twice, or late, adds nothing."""
         self.learn(committed[len(self.committed) - start :], tentative)
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            "primary" if self.primary else "",
+            leads=self.primary,
+            room=as_pairs(self.calendar),
+            final=OnDisk(as_log(self.committed)),
+            tentative=as_log(self.tentative),
+            clock=self.clock,
+        )
+
+
+def _operation(request: Request) -> str:
+    return f"book {request.who}" if request.hours else "look"
+
+
+label_as(Booking, "{who}")
+label_as(Book, "{who} at {hours}")
+label_as(Booked, lambda b: f"{b.who} {describe(b.hour)} · {'final' if b.final else 'tentative'}")
+label_as(Shown, lambda shown: str(as_pairs(shown.calendar)))
+label_as(Request, lambda m: f"#{m.number} {_operation(m)} · seen {as_pairs(m.seen)}")
+label_as(Reply, "#{number} {calendar} · known {known}")
+label_as(Push, lambda m: f"committed {as_log(m.committed)} · tentative {as_log(m.tentative)}")
 
 
 def setup(servers: int = 2, clients: int = 0, session: bool = True) -> Nodes:

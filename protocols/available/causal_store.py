@@ -30,6 +30,7 @@ Source   Ahamad et al., "Causal memory" (1995), for the strict sense; Bouajjani 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, monotone, pids
 from playground.protocol import registers, showpiece, stable, upon
+from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 from playground.protocol.replies import no_reply
 
@@ -106,6 +107,13 @@ class Client(Role):
         self.home = to
         self.pending = None
         self.cancel_timer(Retry())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            pending=self.pending and _operation(self.pending),
+            home=self.home,
+            seen=as_pairs(self.seen),
+        )
 
 
 def join(a: VectorTime, b: VectorTime) -> VectorTime:
@@ -226,6 +234,26 @@ class Replica(Role):
                 self.send(update, to=src)
         if vt.get(src, 0) > self.vt.get(src, 0):
             self.ask(src)
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            store=as_pairs(self.store, lambda entry: describe(entry[0])),
+            vt=tuple(self.vt.get(pid, 0) for pid in self.all),
+            held=as_list(self.held, lambda update: f"{update.key}:{describe(update.value)}"),
+            waiting=as_list(self.waiting),
+        )
+
+
+def _operation(request: Request) -> str:
+    if request.value is None:
+        return f"get {request.key}"
+    return f"put {request.key}:{describe(request.value)}"
+
+
+label_as(Update, "{key}:{value} · vt {vt}")
+label_as(Sync, "vt {vt}")
+label_as(Request, lambda m: f"#{m.number} {_operation(m)} · seen {as_pairs(m.seen)}")
+label_as(Reply, "#{number} {value} · seen {seen}")
 
 
 def setup(n: int = 3, clients: int = 0) -> Nodes:

@@ -24,6 +24,7 @@ from typing import Any, Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, at_most_one_per, between
 from playground.protocol import eventually, from_setup, pids, showpiece, stable, upon
+from playground.protocol.display import OnDisk, Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
 
@@ -104,6 +105,9 @@ class Replica(Role):
         """What it should see, by what has been done."""
         return self.value()
 
+    def __pane__(self) -> Pane:
+        return Pane(value=self.value())
+
 
 def highest(one: Map[Pid, int], other: Map[Pid, int]) -> Map[Pid, int]:
     return one | {pid: max(n, one.get(pid, 0)) for pid, n in other.items()}
@@ -124,6 +128,9 @@ class GCounter(Replica):
 
     def meant(self) -> Any:
         return sum(done.verb == "increment" for done in self.log)
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(counts=OnDisk(as_pairs(self.state)))
 
 
 class PnCounter(Replica):
@@ -147,6 +154,10 @@ class PnCounter(Replica):
     def meant(self) -> Any:
         steps = {"increment": 1, "decrement": -1}
         return sum(steps.get(done.verb, 0) for done in self.log)
+
+    def __pane__(self) -> Pane:
+        up, down = map(as_pairs, self.state)
+        return super().__pane__().plus(P=OnDisk(up), N=OnDisk(down))
 
 
 class TwoPhaseSet(Replica):
@@ -176,6 +187,10 @@ class TwoPhaseSet(Replica):
         }
         return frozenset(adds.values()) - gone
 
+    def __pane__(self) -> Pane:
+        added, removed = map(as_list, self.state)
+        return super().__pane__().plus(added=OnDisk(added), removed=OnDisk(removed))
+
 
 class OrSet(Replica):
     """Each time that something is added counts apart.  Who removes it removes what it sees of it:
@@ -199,6 +214,14 @@ class OrSet(Replica):
     def meant(self) -> Any:
         return frozenset(done.value for done in unseen(self.log, "add", "remove"))
 
+    def __pane__(self) -> Pane:
+        entries, removed = self.state
+        return Pane(
+            value=self.value(),
+            adds=OnDisk(as_list(entries, _tagged)),
+            removed=OnDisk(as_list(removed, _dot)),
+        )
+
 
 class CompactOrSet(OrSet):
     """The same without a record of what was removed.  It knows how far it has heard of each
@@ -220,6 +243,12 @@ class CompactOrSet(OrSet):
     def value(self) -> Any:
         entries, _ = self.state
         return frozenset(element for element, _ in entries)
+
+    def __pane__(self) -> Pane:
+        entries, heard = self.state
+        return Pane(
+            value=self.value(), adds=OnDisk(as_list(entries, _tagged)), seen=OnDisk(as_pairs(heard))
+        )
 
 
 def left(entries: Iterable[tuple[str, Dot]], other: State) -> frozenset[tuple[str, Dot]]:
@@ -245,6 +274,10 @@ class LwwRegister(Replica):
     def value(self) -> Any:
         return self.state[2]
 
+    def __pane__(self) -> Pane:
+        time, writer, value = self.state
+        return Pane(value=OnDisk(value), time=OnDisk(time), writer=OnDisk(writer))
+
 
 class MvRegister(Replica):
     """Keeps all values of which none is newer than the other: the client has to choose."""
@@ -266,6 +299,9 @@ class MvRegister(Replica):
 
     def meant(self) -> Any:
         return frozenset(done.value for done in unseen(self.log, "assign", "assign"))
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(clocks=OnDisk(as_list(clock for clock, _ in self.state)))
 
 
 def newer(one: tuple[Map[Pid, int], str], other: tuple[Map[Pid, int], str]) -> bool:
@@ -307,6 +343,19 @@ KINDS: dict[Kind, tuple[type[Replica], State]] = {
     "lww_register": (LwwRegister, (0, "", None)),
     "mv_register": (MvRegister, NOTHING),
 }
+
+
+def _dot(dot: Dot) -> str:
+    return f"{dot[0]}.{dot[1]}"
+
+
+def _tagged(entry: tuple[str, Dot]) -> str:
+    return f"{entry[0]}@{_dot(entry[1])}"
+
+
+label_as(Done, lambda update: f"{update.verb} {update.value}".rstrip())
+label_as(Update, lambda update: f"{update.verb} {update.value}".rstrip())
+label_as(Merge, lambda m: f"state after {as_log(m.log)}" if m.log else "initial state")
 
 
 def setup(n: int = 2, type: Kind = "or_set") -> Nodes:

@@ -32,6 +32,7 @@ from dataclasses import replace
 from playground.protocol import Ask, Clash, Digest, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, digest, eventually, ever, pids
 from playground.protocol import registers, showpiece, stable, upon
+from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describe, label_as, tally
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 
@@ -113,6 +114,13 @@ class Client(Role):
             known = self.seen.get(asked.key, Map())
             self.seen |= {asked.key: joined([known, *(version.clock for version in versions)])}
             self.output(Returned(shown(versions)))
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            pending=self.pending and _operation(self.pending),
+            via=self.home,
+            context=OnDisk(as_pairs(self.seen, lambda clock: f"[{as_pairs(clock)}]")),
+        )
 
 
 class Writer(Client):
@@ -332,6 +340,49 @@ class Node(Role):
                 self.compare(other, ALL)
         for owner in self.hints:
             self.set_timer(Return(owner))
+
+    def __pane__(self) -> Pane:
+        task = min(self.tasks.values(), key=self.is_done, default=None)
+        quorum = ""
+        if task is not None and isinstance(task.request, GetKey):
+            quorum = f"R {tally(task.answers, self.R)}"
+        elif task is not None:
+            quorum = f"W {tally({task.places[pid] for pid in task.answers}, self.W)}"
+        hints = (f"{as_pairs(kept, _values)} for {pid}" for pid, kept in self.hints.items() if kept)
+        return Pane(
+            "coordinator" if task and not self.is_done(task) else "",
+            store=as_pairs(self.store, _values),
+            hints=as_list(hints),
+            request=task and _operation(task.request),
+            quorum=quorum,
+        )
+
+
+def _values(versions: frozenset[Version]) -> str:
+    return describe(shown(versions))
+
+
+def _operation(request: PutKey | GetKey) -> str:
+    if isinstance(request, GetKey):
+        return f"get {request.key}"
+    return f"put {request.key}:{describe(request.version.value)}"
+
+
+label_as(Version, lambda v: f"{describe(v.value)} [{as_pairs(v.clock)}]")
+label_as(Siblings, lambda siblings: " | ".join(map(describe, siblings.values)))
+label_as(Task, lambda task: f"{_operation(task.request)} · replies {as_list(task.answers)}")
+label_as(PutKey, "{key}:{version}")
+label_as(GetKey, "{key}")
+label_as(Answer, lambda m: f"#{m.op[1]} {_values(m.versions) if m.versions else 'ok'}")
+label_as(Replicate, "{key}:{version} · for {owner}")
+label_as(Stored, "{op[0]} #{op[1]} · for {owner}")
+label_as(Fetch, "{key} · {op[0]} #{op[1]}")
+label_as(Fetched, lambda m: f"{as_list(m.versions)} · {m.op[0]} #{m.op[1]}")
+label_as(Repair, lambda m: f"{m.key}:{as_list(m.versions)}")
+label_as(HandOff, lambda m: f"{m.key}:{as_list(m.versions)}")
+label_as(Taken, lambda m: f"{m.key}:{as_list(m.versions)}")
+label_as(Compare, "range {part} · {hash}")
+label_as(Exchange, lambda m: f"range {describe(m.part)} · {as_pairs(m.keys, _values)}")
 
 
 def setup(

@@ -24,6 +24,7 @@ from playground.protocol import Ask, Clash, Decision, Input, Instant, Layers, Ma
 from playground.protocol import Nodes, Pid, Record, Role, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, eventually, layer, stable, trace, upon
 from playground.protocol.detector import Appoint
+from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import answers
@@ -150,6 +151,22 @@ class Server(Role):
         """What it noted last may have got no further than its disk."""
         if self.deposits:
             self.share()
+
+    def __pane__(self) -> Pane:
+        leads = layer_pane(self, "order").leads
+        return Pane(
+            "leader" if leads else "",
+            leads=leads,
+            balance=self.balance(),
+            deposits=sum(self.deposits.values()),
+            withdrawn=self.paid_out,
+            pending=as_list(withdrawal.amount for withdrawal in self.waiting),
+        )
+
+
+label_as(Withdrawal, "withdraw {amount} at {server}")
+label_as(News, "deposits {deposits}")
+label_as(Seen, "deposits {deposits}")
 
 
 def setup(

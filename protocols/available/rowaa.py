@@ -39,6 +39,16 @@ from typing import Annotated
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Timer, Verdict
 from playground.protocol import eventually, majority, pids, ranked, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.display import (
+    OnDisk,
+    Pane,
+    as_list,
+    as_pairs,
+    describe,
+    label_as,
+    phrase,
+    tally,
+)
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Nonce = tuple[int, int]  # numbers the operations of a client, over all its lives
@@ -195,6 +205,16 @@ class Client(Role):
         if mine != its:
             self.send(Resolve(*its), to=one)
 
+    def __pane__(self) -> Pane:
+        if self.value is None:
+            operation, replies = "read", tally(self.answers, self.least)
+        else:
+            operation = f"write {describe(self.value)}"
+            replies = tally(self.acks, max(self.least, len(self.acks.union(self.available()))))
+        return Pane(
+            pending=self.n and operation, replies=self.n and replies, missing=as_list(self.missing)
+        )
+
 
 class QuorumClient(Client):
     """Does nothing without a majority, and puts its write after all that are done."""
@@ -299,6 +319,14 @@ class Server(Role):
             self.last, self.value = max((self.last, self.value), (last, value), key=write_id)
             self.conflict = True
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            phrase("server", self.conflict and "conflict", self.stale and "stale"),
+            value=self.value,
+            vv=as_pairs(self.vv),
+            writer=OnDisk(self.last[0]),
+        )
+
 
 class QuorumServer(Server):
     """Stores the newest write, and not what comes last.  If it has missed some in a crash, that
@@ -316,6 +344,9 @@ class QuorumServer(Server):
         if t > self.t:
             self.vv, self.last, self.value, self.conflict = version
             self.t = t
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(t=number(self.t))
 
 
 def newest(answers: Map[Pid, Found]) -> Value | None:
@@ -342,6 +373,25 @@ def number(t: Time) -> int:
 
 def write_id(stored: tuple[WriteId, Value | None]) -> WriteId:
     return stored[0]
+
+
+label_as(ReadOne, "op {n}")
+label_as(Stored, "op {n}")
+label_as(Present, "{value} · vv {vv}")
+label_as(WriteAll, "{value} · op {n}")
+label_as(TookPart, "{who} · op {n}")
+label_as(
+    Here,
+    lambda m: phrase(
+        describe(m.version[2]), m.version[3] and "conflict", f"vv {describe(m.version[0])}"
+    ),
+)
+label_as(
+    Resolve,
+    lambda m: phrase(
+        describe(m.version[2]), m.version[3] and "conflict", f"vv {describe(m.version[0])}"
+    ),
+)
 
 
 def setup(servers: int = 3, clients: int = 2, quorum: bool = False) -> Nodes:

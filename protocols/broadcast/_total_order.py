@@ -12,6 +12,7 @@ on (INSTALLED, RESUME).  Here you are that service, and must exclude only crashe
 
 from playground.protocol import Map, Message, Pid, Record, Role, initially, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
 from playground.protocol.membership import NewView
 
 Place = tuple[int, Pid]  # a number, and who gave it
@@ -41,6 +42,12 @@ class Install(Message,   label="INSTALL"):   view: int; members: tuple[Pid, ...]
 class Installed(Message, label="INSTALLED"): view: int
 class Resume(Message,    label="RESUME"):    view: int
 # fmt: on
+
+
+label_as(Item, "{m}")
+label_as(Flush, "view {view} · {members}")
+label_as(Flushed, lambda m: f"view {m.view} · log {as_log(m.log)} · open {as_list(m.open)}")
+label_as(Install, lambda m: f"view {m.view} · {describe(m.members)} · log {as_log(m.log)}")
 
 
 class Member(Role):
@@ -160,3 +167,13 @@ class Member(Role):
     def go_on(self) -> None:
         for item in sorted(self.open):
             self.submit(item)
+
+    def __pane__(self) -> Pane:
+        ordered = sorted(self.placed, key=self.placed.__getitem__)
+        return Pane(
+            f"{'flushing' if self.paused else 'member'} · view {self.view}",
+            delivered=as_log(self.log[: self.delivered]),
+            ordered=as_list(ordered, lambda item: describe(item) + subscript(self.placed[item][0])),
+            unordered=as_list(self.open),
+            members=as_list(self.members),
+        )

@@ -22,6 +22,7 @@ Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
+from playground.protocol.display import Pane, label_as
 from playground.protocol.replies import no_reply
 from protocols.broadcast._total_order import Item, Member, Place
 
@@ -76,6 +77,12 @@ class Process(Member):
         """Deliver by the numbers."""
         if self.is_new(view, item):
             self.settle(item, place)
+
+    def __pane__(self) -> Pane:
+        pane = super().__pane__()
+        if self.sequencer and not self.paused:
+            return Pane(f"sequencer · view {self.view}", leads=True, **pane.rows)
+        return pane
 
 
 class Direct(Process):
@@ -149,6 +156,13 @@ class Uniform(Process):
         if view == self.view:
             self.stable |= {place}
             self.deliver()
+
+
+label_as(Data, "{item} · view {view}")
+label_as(Order, "#{place[0]} {item} · view {view}")
+label_as(Number, "#{place[0]} for {sender}.{seq} · view {view}")
+label_as(Ack, "#{place[0]} · view {view}")
+label_as(Stable, "#{place[0]} · view {view}")
 
 
 def setup(n: int = 3, uniform: bool = False, direct: bool = False) -> Nodes:

@@ -19,6 +19,7 @@ Source   Birman and Joseph, "Reliable Communication in the Presence of Failures"
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast
+from playground.protocol.display import Pane, as_list, describe, label_as, subscript
 from protocols.broadcast._total_order import Item, Member, Place
 
 
@@ -70,6 +71,15 @@ class Process(Member):
 
     def begin(self) -> None:
         self.proposed, self.proposals = Map(), Map()
+
+    def __pane__(self) -> Pane:
+        proposed = (describe(item) + subscript(n) for item, (n, _) in self.proposed.items())
+        return super().__pane__().plus(proposed=as_list(proposed))
+
+
+label_as(Data, "{item} · view {view}")
+label_as(Prop, "{item} at {place} · view {view}")
+label_as(Final, "{item} at {place} · view {view}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -15,6 +15,7 @@ Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts"
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_log, label_as
 
 
 # fmt: off
@@ -41,6 +42,12 @@ class Process(Role):
         if (src, seq) not in self.delivered:
             self.delivered |= {(src, seq)}
             self.output(Delivered(m, src))
+
+    def __pane__(self) -> Pane:
+        return Pane(sent=self.seq, delivered=as_log(f"{pid}.{seq}" for pid, seq in self.delivered))
+
+
+label_as(Msg, "{m} · seq {seq}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -18,6 +18,7 @@ Source   Birman, Schiper and Stephenson, "Lightweight Causal and Atomic Group Mu
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_list, label_as
 
 VectorTime = Map[Pid, int]  # how many messages of each process
 
@@ -61,6 +62,15 @@ class Process(Role):
 
     def is_new(self, cb: CB) -> bool:
         return cb.vt.get(cb.sender, 0) > self.vt.get(cb.sender, 0)
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            vt=tuple(self.vt.get(pid, 0) for pid in self.all),
+            held=as_list(cb.m for cb in self.held),
+        )
+
+
+label_as(CB, "{m} · vt {vt} · from {sender}")
 
 
 def setup(n: int = 3) -> Nodes:

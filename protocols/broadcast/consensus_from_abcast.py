@@ -17,6 +17,7 @@ Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distribut
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, consensus, layer, upon
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.display import Pane, layer_pane
 
 
 class Process(Role):
@@ -34,6 +35,15 @@ class Process(Role):
         if self.decided is None:
             self.decided = m
             self.output(Decided(m))
+
+    def __pane__(self) -> Pane:
+        order = layer_pane(self, "order")
+        return Pane(
+            order.status,
+            leads=order.leads,
+            decided=self.decided,
+            delivered=order.rows.get("delivered"),
+        )
 
 
 def setup(

@@ -17,6 +17,7 @@ Source   Birman and Joseph, "Reliable Communication in the Presence of Failures"
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as, subscript
 
 
 # fmt: off
@@ -50,6 +51,13 @@ class Process(Role):
 
     def next(self, sender: Pid) -> int:
         return self.last.get(sender, 0) + 1
+
+    def __pane__(self) -> Pane:
+        held = (describe(m) + subscript(seq) for (_, seq), m in self.held.items())
+        return Pane(sent=self.seq, last=as_pairs(self.last), held=as_list(held))
+
+
+label_as(FB, "{m} · seq {seq}")
 
 
 def setup(n: int = 3) -> Nodes:

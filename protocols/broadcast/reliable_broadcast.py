@@ -20,6 +20,7 @@ Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts"
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, pids, sent, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_log, label_as
 
 
 # fmt: off
@@ -54,6 +55,9 @@ class Process(Role):
     def relay(self, message: RB) -> None:
         self.send(message, to=set(self.all) - {self.pid})
 
+    def __pane__(self) -> Pane:
+        return Pane(sent=self.seq, seen=as_log(f"{pid}.{seq}" for pid, seq in self.seen))
+
 
 class Careful(Process):
     """Relays a message before it acts on it."""
@@ -61,6 +65,9 @@ class Careful(Process):
     def react(self, message: RB) -> None:
         self.relay(message)
         self.output(Delivered(message.m, message.sender))
+
+
+label_as(RB, "{m} · id {sender}.{seq}")
 
 
 def setup(n: int = 3, relay_first: bool = False) -> Nodes:

@@ -23,6 +23,7 @@ from playground.protocol import broadcast, layer, layers, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.detector import Appoint
+from playground.protocol.display import Pane, as_list, as_log
 from playground.protocol.roles import stack
 from protocols.broadcast._total_order import Item
 
@@ -109,6 +110,16 @@ class Process(Role):
     def appoint(self, k: int) -> None:
         if self.leader is not None and has_omega(self.consensus):
             self.request("rounds", k, Appoint(self.leader))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            f"{'leader' if leads else 'process'} · round {self.k}",
+            leads=leads,
+            delivered=as_log(self.known[name] for name in self.log),
+            unordered=as_list(self.known[name] for name in self.open()),
+            consensus="running" if self.proposed == self.k else "idle",
+        )
 
 
 def has_omega(consensus: Role) -> bool:

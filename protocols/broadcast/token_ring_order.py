@@ -26,6 +26,7 @@ from typing import Annotated
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
+from playground.protocol.display import Pane, label_as
 from playground.protocol.pictures import Network, picture, token_ring
 from protocols.broadcast._total_order import Item, Member, Place
 
@@ -110,6 +111,12 @@ class Process(Member):
             last += 1
         return last
 
+    def __pane__(self) -> Pane:
+        pane = super().__pane__()
+        if self.number and not self.paused:
+            return Pane(f"token #{self.number} · view {self.view}", leads=True, **pane.rows)
+        return pane
+
 
 class Uniform(Process):
     """Delivers a message only when all have it, as far as the token tells."""
@@ -154,6 +161,10 @@ class OnRequest(Process):
         if self.number and waiting:
             number, self.number = self.number, 0
             self.send(Token(self.view, self.hop + 1, number, self.have), to=waiting[0])
+
+
+label_as(Token, "next #{number} · hop {hop} · view {view}")
+label_as(Data, "#{place[0]} {item} · view {view}")
 
 
 def setup(n: int = 3, uniform: bool = False, on_request: bool = False) -> Nodes:

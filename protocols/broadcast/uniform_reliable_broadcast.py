@@ -17,6 +17,7 @@ Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts"
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, broadcast, majority, outputs, pids, sent, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_list, as_log, describe, label_as, tally
 
 
 # fmt: off
@@ -52,6 +53,17 @@ class Process(Role):
 
     def enough(self, message: RB) -> bool:
         return len(self.have[message]) >= majority(self.all)
+
+    def __pane__(self) -> Pane:
+        needed = majority(self.all)
+        pending = [rb for rb in self.have if rb not in self.delivered]
+        return Pane(
+            relays=as_list(f"{describe(rb.m)} {tally(self.have[rb], needed)}" for rb in pending),
+            delivered=as_log(rb.m for rb in self.delivered),
+        )
+
+
+label_as(RB, "{m} · id {sender}.{seq}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -19,6 +19,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, eventually, inputs, outputs, pids, upon
+from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import one_at_a_time
 
@@ -55,6 +56,14 @@ class Client(Role):
     def enough(self, y: int) -> bool:
         return list(self.answers.values()).count(y) >= self.f + 1
 
+    def __pane__(self) -> Pane:
+        answers = [*self.answers.values()]
+        return Pane(
+            x=self.x,
+            answers=as_list(answers),
+            matching=tally(max(map(answers.count, answers), default=0), self.f + 1),
+        )
+
 
 class Replica(Role):
     version: str  # of the program that it runs
@@ -65,6 +74,13 @@ class Replica(Role):
 
     def compute(self, x: int) -> int:
         return x * x
+
+    def __pane__(self) -> Pane:
+        return Pane(version=self.version)
+
+
+label_as(Answer, "{x}² = {y}")
+label_as(Result, "{x}² = {y}")
 
 
 def setup(f: int = 1, versions: int = 0) -> Nodes:

@@ -26,6 +26,7 @@ from typing import Literal, get_args
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Pid, Role
 from playground.protocol import System, Verdict, always, at_most_one, eventually, inputs, outputs
 from playground.protocol import pids, showpiece, upon
+from playground.protocol.display import Listing, Pane, as_list, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
 
@@ -94,6 +95,19 @@ class Process(Role):
     def ready_quorum(self) -> int:
         """So many nodes that the honest ones among them make everybody join."""
         return 2 * self.f + 1
+
+    def __pane__(self) -> Pane:
+        def votes(said: Map[Pid, Value], needed: int) -> Listing:
+            values = sorted({*said.values()})
+            return as_list(f"{value}:{tally(count(said, value), needed)}" for value in values)
+
+        return Pane(
+            echo=votes(self.echoes, self.echo_quorum()),
+            ready=votes(self.readies, self.ready_quorum()),
+            echoed=self.echoed,
+            readied=self.readied,
+            delivered=self.delivered,
+        )
 
 
 class Sender(Process):

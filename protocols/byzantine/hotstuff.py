@@ -31,6 +31,7 @@ from typing import Literal
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, Signed, System, Timer, Verdict, always, at_most_one_per, ever
 from playground.protocol import initially, outputs, pids, upon
+from playground.protocol.display import Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.logs import by_slot
 from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import OBJECTS, Kind, Value, applied
@@ -158,6 +159,14 @@ class Orderer(Role):
         signers = {s.by for s in qc if s.by in self.replicas}
         return not qc or (len({s.body for s in qc}) == 1 and len(signers) >= self.quorum())
 
+    def __pane__(self) -> Pane:
+        leads = self.leader(self.v) == self.pid
+        return Pane(
+            f"{'leader' if leads else 'replica'} · view {self.v}",
+            leads=leads,
+            waiting=as_list(m.body for m in self.waiting.values()),
+        )
+
 
 class Replica(Orderer):
     """Takes a chain through three phases in each view."""
@@ -280,6 +289,21 @@ class Replica(Orderer):
         if v > self.v:
             self.v, self.votes = v, frozenset()
 
+    def __pane__(self) -> Pane:
+        phases = [vote.body.phase for vote in self.votes]
+        phase = max(phases, key=PHASES.index, default=None)
+        pane = (
+            super()
+            .__pane__()
+            .plus(
+                log=as_log(m.body for m in self.chain),
+                highQC=_qc_label(self.prepared),
+                locked=_qc_label(self.lock),
+                votes=phase and f"{tally(phases.count(phase), self.quorum())} {phase}",
+            )
+        )
+        return pane.only("log", "highQC", "locked", "votes", "waiting")
+
 
 def certified(qc: QC) -> Vote:
     """What a certificate says."""
@@ -288,6 +312,24 @@ def certified(qc: QC) -> Vote:
 
 def extends(chain: Chain, other: Chain) -> bool:
     return chain[: len(other)] == other
+
+
+def _tip(chain: Chain) -> str:
+    """A chain by its height and last request."""
+    return f"#{len(chain)} {describe(chain[-1].body)}" if chain else "empty chain"
+
+
+def _qc_label(qc: QC) -> str:
+    return f"#{len(certified(qc).chain)} view {certified(qc).v}" if qc else "-"
+
+
+label_as(Vote, lambda m: f"view {m.v} · {m.phase} · {_tip(m.chain)}")
+label_as(NewView, lambda m: f"view {m.v} · highQC {_qc_label(m.high)}")
+label_as(Prepare, lambda m: f"view {m.v} · {_tip(m.chain)} · highQC {_qc_label(m.high)}")
+label_as(PreCommit, lambda m: f"view {certified(m.qc).v} · QC for {_tip(certified(m.qc).chain)}")
+label_as(Commit, lambda m: f"view {certified(m.qc).v} · QC for {_tip(certified(m.qc).chain)}")
+label_as(Decide, lambda m: f"view {certified(m.qc).v} · QC for {_tip(certified(m.qc).chain)}")
+label_as(Executed, lambda e: f"#{e.n} {pbft.digest_label(e.d)}")
 
 
 def setup(
@@ -384,5 +426,8 @@ answered = pbft.answered
 def order(system: System) -> Table:
     """What each replica has executed, in order; ✗ where replicas differ."""
     done = sorted(system.seen(executions), key=repr)
-    logs = {r.pid: {e.n: e.d for pid, e in done if pid == r.pid} for r in system.all(Orderer)}
+    logs = {
+        r.pid: {e.n: pbft.digest_label(e.d) for pid, e in done if pid == r.pid}
+        for r in system.all(Orderer)
+    }
     return of_nodes(system, by_slot(logs, {pid: max(log, default=0) for pid, log in logs.items()}))

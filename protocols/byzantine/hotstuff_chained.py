@@ -21,7 +21,9 @@ Source   Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus 
 
 from dataclasses import replace
 
-from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Signed, upon
+from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Signed, System, upon
+from playground.protocol.display import Pane, as_log, describe, label_as, tally
+from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
 from playground.protocol.services import Kind
 from protocols.byzantine import hotstuff, pbft
 from protocols.byzantine.hotstuff import Client, Executed, Orderer
@@ -146,6 +148,21 @@ class Replica(Orderer):
     def follow(self, v: View) -> None:
         self.v = max(self.v, v)
 
+    def __pane__(self) -> Pane:
+        chains = [vote.body.chain for vote in self.votes]
+        best = max(chains, key=lambda chain: (view(chain), chains.count(chain)), default=None)
+        pane = (
+            super()
+            .__pane__()
+            .plus(
+                log=as_log(block.m.body for block in self.chain if block.m),
+                highQC=_tip(certified(self.high)),
+                locked=_tip(self.lock),
+                votes=best and f"{tally(chains.count(best), self.quorum())} for {_tip(best)}",
+            )
+        )
+        return pane.only("log", "highQC", "locked", "votes", "waiting")
+
 
 def certified(qc: QC) -> Chain:
     """The chain of a certificate."""
@@ -155,6 +172,24 @@ def certified(qc: QC) -> Chain:
 def view(chain: Chain) -> View:
     """Of its last block."""
     return chain[-1].v if chain else 0
+
+
+def _tip(chain: Chain) -> str:
+    """A chain by its last block; B0 is the genesis block."""
+    return f"B{view(chain)}"
+
+
+def _payload(block: Block) -> str:
+    return describe(block.m.body) if block.m else "empty"
+
+
+label_as(Block, "B{v}")
+label_as(Vote, lambda m: f"view {view(m.chain)} · {_tip(m.chain)}")
+label_as(NewView, lambda m: f"view {m.v} · highQC {_tip(certified(m.high))}")
+label_as(
+    Generic,
+    lambda m: f"{_tip(m.chain)} {_payload(m.chain[-1])} · QC for {_tip(certified(m.justify))}",
+)
 
 
 def setup(
@@ -176,4 +211,32 @@ workload = pbft.workload
 one_order = hotstuff.one_order
 linearizable = pbft.linearizable
 answered = pbft.answered
+
+
+@picture()
+def chain_of_blocks(system: System) -> Table:
+    """The chain of each replica, one block per view.  A block is voted for, certified (QC), locked
+    and then executed (✓).  It points to the block before it, or names its parent after a gap."""
+    replicas = system.all(Replica)
+    cells: dict[tuple[str, str], Cell] = {}
+    payloads: dict[View, set[str]] = {}
+    for r in replicas:
+        stages: list[tuple[Chain, str, Mark]] = [
+            (r.voted, "voted", "dim"),
+            (certified(r.high), "QC", ""),
+            (r.lock, "locked", "strong"),
+            (r.chain, "✓", "good"),
+        ]
+        for chain, stage, mark in stages:  # later stages overwrite earlier ones
+            for parent, block in zip((Block(0, None), *chain), chain, strict=False):
+                link = "←" if parent.v == block.v - 1 else f"B{parent.v} ←"
+                cells[r.pid, str(block.v)] = Cell(f"{link} B{block.v} {stage}", mark)
+                payloads.setdefault(block.v, set()).add(_payload(block))
+    for v, known in payloads.items():
+        cells["request", str(v)] = Cell(" | ".join(sorted(known)), "bad" if len(known) > 1 else "")
+    views = map(str, sorted(payloads) or [1])
+    table = grid("view", ["request", *(r.pid for r in replicas)], views, cells)
+    return of_nodes(system, table, [r.pid for r in replicas if r.leader(r.v) == r.pid])
+
+
 order = hotstuff.order

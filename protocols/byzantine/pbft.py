@@ -36,6 +36,7 @@ from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nod
 from playground.protocol import Record, Role, Signed, System, Timer, Verdict, always
 from playground.protocol import at_most_one_per, digest, eventually, ever, initially, outputs, pids
 from playground.protocol import ranked, sent, services, upon
+from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
 
@@ -115,6 +116,15 @@ class Client(services.Client):
         self.v, self.pending, self.replies = v, None, Map()
         self.cancel_timer(Retry())
         self.output(Returned(result))
+
+    def __pane__(self) -> Pane:
+        results = [*self.replies.values()]
+        matching = max(map(results.count, results), default=0)
+        return Pane(
+            pending=self.pending and self.pending.body,
+            replies=self.pending and tally(matching, self.f + 1),
+            view=self.v,
+        )
 
 
 class Orderer(Role):
@@ -385,6 +395,33 @@ class Orderer(Role):
         self.watch()
         self.propose()
 
+    def __pane__(self) -> Pane:
+        """The quorums are those of the next request to execute, or else of the last one."""
+        current = latest(p for p in self.proposals() if p.v == self.v)
+        unexecuted = [n for n in current if n > self.executed]
+        p = current.get(min(unexecuted, default=self.executed))
+        slot = prepares = commits = ""
+        if self.changing:
+            slot = f"new view {tally([*self.views.values()].count(self.v), self.quorum())}"
+        elif p is not None:
+            slot = f"#{p.n} {describe(p.m.body) if p.m else p.d}"
+            backups = self.signers(self.log, Prepare(p.v, p.n, p.d)) - {self.primary()}
+            prepares = tally(backups, self.quorum() - 1)
+            commits = tally(self.signers(self.log, Commit(p.v, p.n, p.d)), self.quorum())
+        leads = self.primary() == self.pid and not self.changing
+        role = "primary" if leads else "changing" if self.changing else "backup"
+        return Pane(
+            f"{role} · view {self.v}",
+            leads=leads,
+            slot=slot,
+            prepares=prepares,
+            commits=commits,
+            state=f"{describe(self.state)} · after #{self.executed}"
+            if self.executed
+            else self.state,
+            waiting=as_list(m.body for m in self.waiting.values()),
+        )
+
 
 class Replica(Orderer):
     """Changes views with signed certificates, which everybody can check."""
@@ -463,6 +500,36 @@ def named(m: Order) -> Digest:
         return NULL
     f, value, t = m.body
     return f"{f}{'' if value is None else f'_{value}'}.{m.by}.{t}"
+
+
+def digest_label(d: Digest) -> str:
+    """The label of the request that a digest stands for: "write A by c1"."""
+    if d.count(".") < 2:
+        return d
+    call, client, t = d.rsplit(".", 2)
+    call = call.replace("_", " ", 1).replace("'", "").replace(", ", ",")
+    return f"{_operation_label(call, t)} by {client}"
+
+
+def _operation_label(call: str, t: str) -> str:
+    return call if t == "1" else f"{call} (t{t})"
+
+
+def _numbers(certificates: Iterable[Signed]) -> Listing:
+    return as_log(f"#{n}" for n in sorted({signed.body.n for signed in certificates}))
+
+
+label_as(Operation, lambda op: _operation_label(services.call_label(op.f, op.value), str(op.t)))
+label_as(PrePrepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
+label_as(Prepare, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
+label_as(Commit, lambda m: f"view {m.v} · #{m.n} {digest_label(m.d)}")
+label_as(Reply, lambda m: f"view {m.v} · request {m.t} · {services.result_label(m.result)}")
+label_as(Checkpoint, "#{n} · {d}")
+label_as(ViewChange, lambda m: f"view {m.v} · prepared {_numbers(m.P)} · stable {_numbers(m.C)}")
+label_as(NewView, lambda m: f"view {m.v} · reissues {_numbers(m.O)} · {len(m.V)} view changes")
+label_as(Fetch, "#{n}")
+label_as(State, lambda m: f"{describe(m.snapshot[0])} · stable {_numbers(m.C)}")
+label_as(Executed, lambda e: f"#{e.n} {digest_label(e.d)}")
 
 
 def setup(
@@ -608,9 +675,11 @@ def order(system: System) -> Table:
     for replica in system.all(Orderer):
         prepared = replica.prepared(replica.log)
         for n, p in latest(replica.proposals()).items():
-            cells[replica.pid, str(n)] = f"{p.d} {'prepared' if (p.v, n, p.d) in prepared else '?'}"
+            stage = "prepared" if (p.v, n, p.d) in prepared else "?"
+            cells[replica.pid, str(n)] = f"{digest_label(p.d)} {stage}"
     for (pid, n), d in done.items():
         split = len({other for (_, m), other in done.items() if m == n}) > 1
-        cells[pid, str(n)] = Cell(f"{d} ✗", "bad") if split else f"{d} ✓"
+        label = digest_label(d)
+        cells[pid, str(n)] = Cell(f"{label} ✗", "bad") if split else f"{label} ✓"
     numbers = sorted({n for _, n in cells}, key=int)
     return of_nodes(system, grid("number", [r.pid for r in system.all(Orderer)], numbers, cells))

@@ -29,6 +29,7 @@ from dataclasses import replace
 
 from playground.protocol import Digest, Instant, Map, Message, Model, Nodes, Pid, Signed, Tagged
 from playground.protocol import digest, pids, upon
+from playground.protocol.display import as_log, label_as
 from playground.protocol.services import Kind
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import NULL, Operation, Orderer, PrePrepare, Snapshot, Stable, View
@@ -198,6 +199,13 @@ class Replica(Orderer):
         if self.executed < self.base.n and self.base.d == digest(snapshot):
             self.restore(self.base, self.C, snapshot)
             self.send(self.base, to=self.replicas)
+
+
+label_as(
+    ViewChange, lambda m: f"view {m.v} · prepared {as_log(f'#{n}' for n, _, _ in sorted(m.P))}"
+)
+label_as(Ack, "view {change.v} · of {of}")
+label_as(NewView, lambda m: f"view {m.v} · reissues {as_log(f'#{p.n}' for p in m.O)}")
 
 
 def setup(

@@ -28,6 +28,7 @@ from dataclasses import replace
 
 from playground.protocol import Clash, Digest, Instant, Map, Message, Model, Nodes, Pid, Signed
 from playground.protocol import System, Verdict, always, sent, services, upon
+from playground.protocol.display import Pane, label_as, tally
 from playground.protocol.services import Call, Kind, Value, applied
 from protocols.byzantine import pbft
 from protocols.byzantine.pbft import Commit, Operation, Prepare, Reply, View
@@ -72,6 +73,12 @@ class Client(pbft.Client):
 
     def enough(self) -> int:
         return 2 * self.f + 1
+
+    def __pane__(self) -> Pane:
+        replies = [*self.replies.values()]
+        counts = (sum(r in (reply, (None, reply[1])) for r in replies) for reply in replies)
+        matching = tally(max(counts, default=0), self.enough())
+        return super().__pane__().plus(replies=self.pending and matching)
 
 
 class Replica(pbft.Replica):
@@ -124,6 +131,9 @@ class Replica(pbft.Replica):
     def execute(self) -> None:
         super().execute()
         self.answer_reads()
+
+
+label_as(Early, lambda m: f"view {m.v} · request {m.t} · {services.result_label(m.result)}")
 
 
 def setup(

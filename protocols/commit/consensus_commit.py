@@ -23,6 +23,7 @@ from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Ro
 from playground.protocol import commit, consensus, layer, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
+from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Table, picture
 
 
@@ -97,6 +98,15 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         if self.vote is not None:
             self.output(Voted(self.vote))
             self.set_timer(Impatience())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            "coordinator" if self.coordinates else "",
+            leads=self.coordinates,
+            vote=self.vote,
+            yes_votes=tally([*self.votes.values()].count("yes"), len(self.sites)),
+            decided=self.decided,
+        )
 
 
 def setup(

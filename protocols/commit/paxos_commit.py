@@ -29,6 +29,16 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, commit, ever, majority, pids, ranked, stable, upon
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome
 from playground.protocol.commit import PrepareNow, Refuse, Voted
+from playground.protocol.display import (
+    Listing,
+    OnDisk,
+    Pane,
+    as_list,
+    describe,
+    label_as,
+    phrase,
+    tally,
+)
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 Value = Literal["prepared", "aborted"]
@@ -175,6 +185,9 @@ class Participant(Learner, commit.ResourceManager):
         else:  # the crash may have come before the outcome was carried out
             self.output(Decided("commit" if self.state == "committed" else "abort"))
 
+    def __pane__(self) -> Pane:
+        return Pane(state=self.state, vote=self.vote)
+
 
 class Acceptor(Member):
     """The log of the transaction, as far as the leaders are concerned."""
@@ -220,6 +233,15 @@ class Acceptor(Member):
             self.send(Promise(n, self.votes), to=src)
         else:
             self.send(Refused(n, self.promised), to=src)
+
+    def __pane__(self) -> Pane:
+        values = _values(self.votes)
+        return Pane(
+            promised=self.promised,
+            prepared=OnDisk(_instances(values, "prepared")),
+            aborted=OnDisk(_instances(values, "aborted")),
+            buffered=as_list(self.fresh),
+        )
 
 
 class Leader(Learner, commit.TransactionManager):
@@ -283,6 +305,16 @@ class Leader(Learner, commit.TransactionManager):
             if self.heard != OWN or not self.faster:
                 self.send(Decision(outcome), to=self.participants)
 
+    def __pane__(self) -> Pane:
+        replies = self.promises if self.phase == "asks" else self.reports
+        return Pane(
+            f"leader · {self.phase}",
+            leads=self.phase != "idle",
+            replies=tally(replies, majority(self.acceptors)),
+            outcome=self.outcome,
+            round=self.round,
+        )
+
 
 class AcceptingLeader(Leader, Acceptor):
     """A leader that lives with an acceptor: the first vote that arrives tells it to begin."""
@@ -293,6 +325,10 @@ class AcceptingLeader(Leader, Acceptor):
         if n == OWN and self.pid == self.leaders[0]:
             self.start_with(src)
 
+    def __pane__(self) -> Pane:
+        pane = Leader.__pane__(self).plus(**Acceptor.__pane__(self).rows)
+        return pane.only("replies", "outcome", "promised", "prepared", "aborted")
+
 
 class AcceptingParticipant(Participant, Acceptor):
     """A participant that lives with an acceptor."""
@@ -300,12 +336,38 @@ class AcceptingParticipant(Participant, Acceptor):
     def recover(self) -> None:
         Participant.recover(self)
 
+    def __pane__(self) -> Pane:
+        return Pane("participant", state=self.state, **Acceptor.__pane__(self).rows)
+
 
 class LeadingParticipant(AcceptingLeader, Participant):
     """All roles on one node."""
 
     def recover(self) -> None:
         Participant.recover(self)
+
+    def __pane__(self) -> Pane:
+        pane = super().__pane__().plus(state=self.state)
+        return pane.only("state", "replies", "promised", "prepared", "aborted")
+
+
+def _values(votes: Votes) -> Values:
+    return Map((pid, value) for pid, (_, value) in votes.items())
+
+
+def _instances(values: Values, value: Value) -> Listing:
+    return as_list(pid for pid in values if values[pid] == value)
+
+
+def _by_value(values: Values) -> str:
+    groups = (f"{value} {_instances(values, value)}" for value in sorted({*values.values()}))
+    return phrase(*groups) or "no votes"
+
+
+label_as(Accept, lambda m: f"{describe(m.n)} · {_by_value(m.values)}")
+label_as(Accepted, lambda m: f"{describe(m.n)} · {_by_value(m.values)}")
+label_as(Promise, lambda m: f"{describe(m.n)} · {_by_value(_values(m.votes))}")
+label_as(Refused, "{n} · seen {seen}")
 
 
 def setup(

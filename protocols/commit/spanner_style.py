@@ -26,6 +26,7 @@ from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Ro
 from playground.protocol import commit, consensus, layers, stable, upon
 from playground.protocol.commit import Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
 from playground.protocol.consensus import Propose
+from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Table, picture
 
 OUTCOME = "outcome"  # the name of its record; a vote has that of its zone
@@ -109,6 +110,16 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
         """The others remember what it has forgotten."""
         if self.voted:
             self.set_timer(Impatience())
+
+    def __pane__(self) -> Pane:
+        votes = self.known.without(OUTCOME)
+        return Pane(
+            "coordinator" if self.coordinates else "",
+            leads=self.coordinates,
+            voted=self.voted,
+            yes_votes=tally([*votes.values()].count("prepared"), len(self.zones)),
+            outcome=self.known.get(OUTCOME),
+        )
 
 
 def setup(n: int = 3, log: Layers = Layers("consensus/paxos")) -> Nodes:

@@ -31,6 +31,7 @@ from playground.protocol import Verdict, always, commit, majority, pids, ranked,
 from playground.protocol import upon
 from playground.protocol.commit import Begin, Decided, Granted, LocalAbort, Lock, Outcome, Refuse
 from playground.protocol.commit import Voted
+from playground.protocol.display import Pane, describe, label_as, tally
 from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Table, picture
 
@@ -165,6 +166,15 @@ class Coordinator(Site, commit.TransactionManager):
         """A site that is down needs no confirmation: it will ask when it is back."""
         self.decide("commit")
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            "coordinator",
+            leads=not self.away,
+            state=_STATE_NAMES[self.state],
+            yes_votes=tally(self.votes, len(self.participants)),
+            acks=tally(self.acks - {self.pid}, len(self.participants)),
+        )
+
 
 class Voter(Site, commit.ResourceManager):
     """A resource manager (RM) up to its vote."""
@@ -205,6 +215,15 @@ class Voter(Site, commit.ResourceManager):
         """After how many silent ticks it leads: nobody does whose turn comes later than that of
         another one who is up."""
         return 2 * self.participants.index(self.pid) + 2
+
+    def __pane__(self) -> Pane:
+        status = "recovering" if self.away and not self.decided() else "participant"
+        return Pane(
+            "new coordinator" if self.leads else status,
+            leads=bool(self.leads),
+            state=_STATE_NAMES[self.state],
+            silent_ticks=self.silence,
+        )
 
 
 class Participant(Voter):
@@ -272,6 +291,11 @@ class QuorumCoordinator(Coordinator):
 
     def go_on_without(self) -> None:
         self.send(PreCommit(), to=self.participants)
+
+    def __pane__(self) -> Pane:
+        return (
+            super().__pane__().plus(acks=tally(self.acks - {self.pid}, majority(self.participants)))
+        )
 
 
 class QuorumParticipant(Voter):
@@ -348,6 +372,26 @@ class QuorumParticipant(Voter):
         """Its disk tells all that it has promised, so it takes part again."""
         if self.state == "q" or self.decided():
             super().recover()
+
+    def __pane__(self) -> Pane:
+        replies = self.found if self.leads == "asks" else self.acks
+        quorum = self.leads and tally(replies, majority(self.participants))
+        return super().__pane__().plus(promised=self.promised, quorum=quorum)
+
+
+_STATE_NAMES: dict[State, str] = {
+    "q": "q initial",
+    "w": "w waiting",
+    "p": "p precommit",
+    "pa": "pa preabort",
+    "a": "a aborted",
+    "c": "c committed",
+}
+
+
+label_as(StateIs, lambda m: _STATE_NAMES[m.state])
+label_as(Elected, lambda m: f"{describe(m.n)} · {_STATE_NAMES[m.state]} in {describe(m.moved)}")
+label_as(Move, lambda m: f"{describe(m.n)} · to {_STATE_NAMES[m.state]}")
 
 
 def setup(participants: int = 3, termination: Literal["skeen", "quorum"] = "skeen") -> Nodes:

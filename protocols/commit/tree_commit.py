@@ -22,6 +22,7 @@ Source   Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distrib
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, commit, pids
 from playground.protocol import stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Lock, Outcome, Refuse, Voted
+from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Arrow, Network, network, picture
 
 
@@ -147,6 +148,19 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         """From its vote to the outcome its locks are taken."""
         if self.vote is None or self.outcome is not None:
             self.output(Granted(tx))
+
+    def __pane__(self) -> Pane:
+        root = self.above is None
+        return Pane(
+            "root" if root else f"child of {self.above}",
+            leads=root,
+            vote=self.vote,
+            yes_votes=tally([*self.votes.values()].count("yes"), len(self.below))
+            if self.below
+            else "",
+            outcome=self.outcome,
+            acks=tally(self.told, len(self.below)) if self.below else "",
+        )
 
 
 def setup(n: int = 5, width: int = 2) -> Nodes:

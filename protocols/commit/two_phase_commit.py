@@ -36,6 +36,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Sys
 from playground.protocol import Verdict, always, commit, pids, stable, upon
 from playground.protocol.commit import Ballot, Begin, Decided, Granted, Heuristic, LocalAbort, Lock
 from playground.protocol.commit import Outcome, PrepareNow, ReadOnly, Refuse, Voted
+from playground.protocol.display import Pane, as_list, as_log, tally
 from playground.protocol.pictures import Table, picture
 
 Presume = Literal["nothing", "abort", "commit"]
@@ -197,6 +198,18 @@ class Coordinator(commit.TransactionManager):
     def concerned(self) -> set[Pid]:
         return {p for p in self.participants if self.votes.get(p, "yes") == "yes"}
 
+    def __pane__(self) -> Pane:
+        against = [pid for pid, vote in self.votes.items() if vote == "no"]
+        votes = tally(self.votes, len(self.participants))
+        return Pane(
+            "coordinator",
+            leads=True,
+            phase=self.phase,
+            log=as_log(self.log),
+            votes=f"no from {as_list(against)}" if against else votes,
+            acks=tally(self.acks, len(self.concerned())) if self.acks else "",
+        )
+
 
 class Participant(commit.ResourceManager):
     """A resource manager (RM).  As long as its log is empty, it may still abort by itself."""
@@ -345,6 +358,14 @@ class Participant(commit.ResourceManager):
             self.output(Granted(tx))
         self.queue = ()
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            state=self.state,
+            log=as_log(self.log),
+            locks="held" if self.locked else "free",
+            blocks=as_list(self.queue),
+        )
+
 
 class Site(Coordinator, Participant):
     """The coordinator on the node of a participant, with one log for both.  What they tell each
@@ -353,6 +374,9 @@ class Site(Coordinator, Participant):
     def recover(self) -> None:
         Coordinator.recover(self)
         Participant.recover(self)
+
+    def __pane__(self) -> Pane:
+        return Coordinator.__pane__(self).plus(state=self.state)
 
 
 def setup(

@@ -16,6 +16,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 from playground.protocol import Ask, Layers, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import consensus, layer, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 
 
@@ -65,6 +66,16 @@ class Process(Role):
         if self.decision is None:
             self.decision = value
             self.output(Decided(value))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "",
+            leads=leads,
+            leader=self.leader,
+            value=self.value,
+            decision=self.decision,
+        )
 
 
 def setup(n: int = 3, election: Layers = Layers("coordination/ring_lcr")) -> Nodes:

@@ -26,6 +26,7 @@ from playground.protocol import Ask, Layers, Map, Model, Nodes, Output, Pid, Rec
 from playground.protocol import System, Verdict, consensus, eventually, layers, outputs
 from playground.protocol import pids, ranked, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
 from playground.protocol.memory import client_of, hosts, register_of
 from playground.protocol.model import Link
 from playground.protocol.pictures import Cell, Table, picture
@@ -110,6 +111,23 @@ class Process(Role):
         """Ballot and value in one write, or others may see one without the other."""
         self.phase = "imposing"
         self.write(Entry(self.ballot, self.ballot, value))
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"process · {self.phase}",
+            proposal=self.proposal,
+            entered=self.own.entered,
+            imposed=describe(self.own.value) + subscript(self.own.imposed)
+            if self.own.imposed
+            else "",
+            read=tally(self.seen, len(self.all)),
+        )
+
+
+label_as(
+    Entry,
+    lambda e: phrase(f"ballot {e.entered}", e.imposed and describe(e.value) + subscript(e.imposed)),
+)
 
 
 def setup(

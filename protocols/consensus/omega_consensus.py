@@ -27,6 +27,7 @@ from playground.protocol import System, Timer, Verdict, between, layer, showpiec
 from playground.protocol import consensus, detector
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.detector import Appoint, Detector, Leader
+from playground.protocol.display import OnDisk, Pane, layer_pane
 from playground.protocol.roles import stack
 from protocols.consensus import synod_ofcons as synod
 
@@ -87,6 +88,12 @@ class Process(Role):
         if self.decided is None:
             self.decided = value
             self.output(Decided(value))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        status = "leader" if leads else f"follows {self.leader}" if self.leader else ""
+        rows = layer_pane(self, "ofcons").rows | {"proposal": OnDisk(self.mine, "mine")}
+        return Pane(status, leads=leads, **rows)
 
 
 def setup(

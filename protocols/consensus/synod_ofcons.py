@@ -30,6 +30,7 @@ from playground.protocol import System, Verdict, always, between, breaks, eventu
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
 from playground.protocol import consensus
 from playground.protocol.consensus import Decided, Propose, Value, ballot_table
+from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import answers
 
@@ -163,6 +164,17 @@ class Process(Role):
         self.send(Decide(value), to=self.all)
         self.output(Decided(value))
 
+    def __pane__(self) -> Pane:
+        replies = self.states if self.phase == "reading" else self.acks
+        return Pane(
+            f"process · {self.phase}",
+            ballot=self.ballot,
+            read_ballot=self.read_ballot,
+            estimate=_estimate(self.estimate, self.impose_ballot),
+            quorum="" if self.phase == "idle" else tally(replies, majority(self.all)),
+            proposal=self.proposal,
+        )
+
 
 @breaks(
     "OF.S2",
@@ -202,6 +214,15 @@ class Literal(Process):
             self.acks |= {src}
             if len(self.acks) == majority(self.all):
                 self.send(Decide(self.proposal), to=self.all)
+
+
+def _estimate(value: Value | None, ballot: Ballot) -> str:
+    return "-" if value is None else describe(value) + subscript(ballot)
+
+
+label_as(Gather, lambda m: f"ballot {m.ballot} · estimate {_estimate(m.est, m.est_ballot)}")
+label_as(Impose, "ballot {ballot} · {value}")
+label_as(Abort, lambda m: phrase(f"ballot {m.ballot}", m.seen and f"seen {m.seen}"))
 
 
 def setup(

@@ -19,6 +19,7 @@ from typing import Annotated
 from playground.protocol import Ask, Choice, Message, Model, Nodes, Pid, System, Tick, Verdict
 from playground.protocol import between, election, eventually, in_flight, measure, pids, ranked
 from playground.protocol import upon
+from playground.protocol.display import Pane, as_list, label_as, phrase
 from playground.protocol.election import Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 
@@ -88,6 +89,24 @@ class Process(election.Candidate):
 
     def may_lead(self, alone: bool) -> bool:
         return alone
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "active" if self.active else "passive",
+            leads=leads,
+            phase=self.lot[0],
+            id=self.lot[1],
+            forwards=as_list(claim.lot for claim in self.outbox),
+        )
+
+
+label_as(
+    Claim,
+    lambda m: phrase(
+        f"phase {m.lot[0]}", f"id {m.lot[1]}", f"hop {m.steps}", not m.alone and "tie"
+    ),
+)
 
 
 def setup(n: int = 3, coins: bool = True) -> Nodes:

@@ -14,6 +14,7 @@ Source   Garcia-Molina, "Elections in a Distributed Computing System" (1982).
 
 from playground.protocol import Ask, Instant, Message, Model, Nodes, Pid, Timer
 from playground.protocol import election, pids, upon
+from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.model import TRUST, Assumption
 
@@ -81,6 +82,15 @@ class Process(election.Candidate):
         self.cancel_timer(NoAnswer())
         self.cancel_timer(NoCoordinator())
         self.output(Elected(src))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "",
+            leads=leads,
+            leader=self.leader,
+            election="running" if self.calls else "",
+        )
 
 
 def setup(n: int = 3, delay: Instant = Instant(1)) -> Nodes:

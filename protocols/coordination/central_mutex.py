@@ -15,6 +15,7 @@ Source   The obvious way.  Lamport's paper of 1978 dismisses it, as requests may
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import exclusion, pids, showpiece, upon
+from playground.protocol.display import Pane, as_list
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 
 
@@ -77,6 +78,9 @@ class Server(Role):
 
     def is_free(self) -> bool:
         return self.inside is None
+
+    def __pane__(self) -> Pane:
+        return Pane(holder=self.inside, queue=as_list(self.queue))
 
 
 def setup(clients: int = 2) -> Nodes:

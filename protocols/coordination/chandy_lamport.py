@@ -31,6 +31,7 @@ from playground.protocol import Ask, Clash, Decision, Event, Input, Layers, Map,
 from playground.protocol import Nodes, Pid, Record, Role, System, Verdict, always, eventually
 from playground.protocol import from_setup, inputs, layer, outputs, pids, upon
 from playground.protocol.diaries import diary
+from playground.protocol.display import Pane, as_list, label_as, layer_pane, phrase
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Bar, Cell, Timeline, periods, picture
 from playground.protocol.replies import answers, no_reply
@@ -114,12 +115,38 @@ class Account(Role):
         new = Recording(old.balance, old.paid, old.got, open, channels)
         self.recordings |= {snapshot: new}
 
+    def __pane__(self) -> Pane:
+        recordings = self.recordings.values()
+        awaited = {pid for recording in recordings for pid in recording.open}
+        return Pane(
+            "recording" if awaited else "account",
+            balance=self.balance,
+            recorded=as_list(recording.balance for recording in recordings),
+            channels=as_list(f"{pid}:{n}" for r in recordings for pid, n in r.channels.items()),
+            awaits=as_list(awaited),
+        )
+
 
 class Carried(Role):
     """An account whose messages travel by a transport."""
 
     net: Role = layer()
     account: Role = layer(over="net")
+
+    def __pane__(self) -> Pane:
+        return layer_pane(self, "account")
+
+
+label_as(
+    Recording,
+    lambda r: phrase(
+        str(r.balance), *(f"channel from {pid}: {n}" for pid, n in r.channels.items())
+    ),
+)
+label_as(Pay, "{amount} to {to}")
+label_as(Transfer, "{amount}")
+label_as(Marker, "snapshot of {snapshot}")
+label_as(Recorded, "{state} · snapshot of {snapshot}")
 
 
 def setup(

@@ -18,6 +18,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import always, exclusion, pids, ranked, showpiece, upon
+from playground.protocol.display import Pane, as_list, as_pairs
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.model import TRUST
 
@@ -91,6 +92,15 @@ class Process(exclusion.Competitor):
     def unqueue(self, src: Pid, time: Time) -> None:
         self.requests = self.requests.without(src)
         self.hear(src, time)
+
+    def __pane__(self) -> Pane:
+        queue = sorted((time, pid) for pid, time in self.requests.items())
+        return Pane(
+            phase=self.phase,
+            clock=self.clock,
+            queue=as_list(f"{pid}@{time}" for time, pid in queue),
+            heard=as_pairs(self.heard),
+        )
 
 
 def setup(n: int = 2) -> Nodes:

@@ -17,6 +17,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, election, layer, upon
 from playground.protocol.consensus import Decided, Propose
+from playground.protocol.display import Pane, layer_pane
 from playground.protocol.election import Elect, Elected
 
 
@@ -35,6 +36,10 @@ class Process(election.Candidate):
     def follow(self, value: Pid) -> None:
         self.leader = value
         self.output(Elected(value))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane("leader" if leads else "", leads=leads, **layer_pane(self, "consensus").rows)
 
 
 def setup(n: int = 3, consensus: Layers = Layers("consensus/paxos")) -> Nodes:

@@ -31,6 +31,7 @@ from playground.protocol import Model, Moment, Nodes, Output, Pid, Record, Role,
 from playground.protocol import Verdict, always, eventually, layer, outputs, pids, ranked, stable
 from playground.protocol import upon
 from playground.protocol.detector import Appoint
+from playground.protocol.display import Pane, as_list, expiry_label, label_as, layer_pane, phrase
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Cell, Table, of_nodes, on_the_clock, own_clocks, picture
@@ -137,6 +138,14 @@ class Client(Role):
         self.token, self.expiry = 0, None
         self.cancel_timer(Over())
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            lock=f"token {self.token}" if self.token else "wanted" if self.wanted else "",
+            lease=expiry_label(self.expiry, self.local_time()),
+            session=self.session,
+            server=self.servers[self.at % len(self.servers)],
+        )
+
 
 class Server(Role):
     """Carries out what the log says; so all servers know the same."""
@@ -194,6 +203,32 @@ class Server(Role):
         else:
             token = self.token if self.holder == session else 0
             self.send(Alive(session, number, token), to=session[0])
+
+    def __pane__(self) -> Pane:
+        leads = layer_pane(self, "order").leads
+        return Pane(
+            "master" if leads else "",
+            leads=leads,
+            holder=self.holder and _session(self.holder),
+            token=self.token,
+            sessions=as_list(self.open, _session),
+            pending=as_list({request.session[0] for request in self.waiting}),
+        )
+
+
+def _session(session: Session) -> str:
+    return f"{session[0]}.{session[1]}"
+
+
+label_as(
+    KeepAlive, lambda m: phrase(f"{_session(m.session)} #{m.number}", m.wants and "wants lock")
+)
+label_as(
+    Alive, lambda m: phrase(f"{_session(m.session)} #{m.number}", m.token and f"token {m.token}")
+)
+label_as(Closed, lambda event: _session(event.session))
+label_as(Silent, lambda event: _session(event.session))
+label_as(Close, lambda close: f"close {_session(close.session)}")
 
 
 def setup(

@@ -21,6 +21,7 @@ from typing import Annotated
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Record, Role, System, Verdict
 from playground.protocol import always, eventually, outputs, pids, ranked, showpiece, stable, upon
+from playground.protocol.display import OnDisk, Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
@@ -90,6 +91,12 @@ class Process(Role):
         self.known |= {(self.pid, number)}
         self.output(Happened(event))
         return event
+
+    def __pane__(self) -> Pane:
+        return Pane(lamport=OnDisk(self.time), vector=as_pairs(self.vector))
+
+
+label_as(Event, "{pid}.{number} · time {time} · {vector}")
 
 
 def setup(n: int = 3, wall: bool = False) -> Nodes:

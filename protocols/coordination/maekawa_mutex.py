@@ -21,6 +21,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict, exclusion
 from playground.protocol import pids, ranked, showpiece, upon
+from playground.protocol.display import Pane, as_list, tally
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.graphs import way
 from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
@@ -125,6 +126,14 @@ class Process(exclusion.Competitor):
         if self.chosen == (time, src):
             self.chosen = None
             self.vote()
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            phase=self.phase,
+            votes=tally(self.votes, len(self.committee)),
+            voted_for=self.chosen and f"{self.chosen[1]}@{self.chosen[0]}",
+            queue=as_list(f"{pid}@{time}" for time, pid in sorted(self.waiting)),
+        )
 
 
 def setup(n: int = 3, yields: bool = True) -> Nodes:

@@ -17,6 +17,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import exclusion, pids, ranked, showpiece, upon
+from playground.protocol.display import Pane, as_list, tally
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 
 Time = Annotated[int, ranked]
@@ -88,6 +89,14 @@ class Process(exclusion.Competitor):
             self.send(Reply(time), to=pid)
         self.deferred = frozenset()
         self.output(Left())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            phase=self.phase if self.phase == "out" else f"{self.phase} @{self.wanted}",
+            clock=self.clock,
+            replies=tally(self.replies, len(self.others)),
+            deferred=as_list(pid for _, pid in sorted(self.deferred)),
+        )
 
 
 def setup(n: int = 2) -> Nodes:

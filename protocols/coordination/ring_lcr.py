@@ -17,6 +17,7 @@ Source   Le Lann (1977); Chang and Roberts, "An Improved Algorithm for Decentral
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, System, election, in_flight, pids
 from playground.protocol import upon
+from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 
@@ -68,6 +69,16 @@ class Process(election.Candidate):
             self.leader = pid
             self.output(Elected(pid))
             self.send(Leader(pid), to=self.next)
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "",
+            leads=leads,
+            number=self.number,
+            leader=self.leader,
+            candidate=self.stands,
+        )
 
 
 def setup(n: int = 3, numbers: tuple[Number, ...] = ()) -> Nodes:

@@ -24,6 +24,7 @@ from typing import Annotated
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, Verdict
 from playground.protocol import always, exclusion, in_flight, initially, pids, ranked, upon
+from playground.protocol.display import Pane, as_list, describe, label_as
 from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.membership import NewView
 from playground.protocol.pictures import Network, picture, token_ring
@@ -127,6 +128,19 @@ class Process(exclusion.Competitor):
 
     def is_lost(self) -> bool:
         return len(self.had) == len(self.ring) and not any(self.had.values())
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            "token holder" if self.holds else "",
+            leads=self.holds,
+            phase=self.phase,
+            ring=as_list(self.ring),
+            hop=self.hop,
+        )
+
+
+label_as(Token, "hop {hop} · ring {ring}")
+label_as(Had, lambda m: f"{'token' if m.had else 'no token'} · ring {describe(m.ring)}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -23,6 +23,7 @@ Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distribut
 from playground.protocol import Ask, Clash, Instant, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, between, detector, pids, showpiece, stable, upon
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
+from playground.protocol.display import Pane, as_pairs, label_as
 
 NEVER: Sign = (0, 0)  # before every sign of life
 
@@ -92,6 +93,17 @@ class Process(Detector):
         """It has been silent for longer than ever before."""
         self.suspected |= {of}
         self.output(Suspect(of))
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            suspected=self.suspected,
+            timeout=as_pairs({pid: self.patience(pid) for pid in self.others}),
+            heard=as_pairs(self.last, lambda sign: str(sign[1])),
+            incarnation=self.incarnation,
+        )
+
+
+label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
 
 
 def setup(

@@ -21,6 +21,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 from playground.protocol import Ask, Instant, Map, Message, Model, Moment, Nodes, Pid, Timer
 from playground.protocol import System, Verdict, detector, outputs, pids, showpiece, stable, upon
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
+from playground.protocol.display import Pane, as_pairs, label_as
 
 NEVER: Sign = (0, 0)  # before every sign of life
 WINDOW = 4  # gaps that are remembered
@@ -94,6 +95,14 @@ class Process(Detector):
         """How long to wait for the next beat."""
         return self.timeout
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            suspected=self.suspected,
+            timeout=as_pairs({pid: self.patience(pid) for pid in self.others}),
+            missed=as_pairs(self.missed),
+            incarnation=self.incarnation,
+        )
+
 
 class Tuned(Process):
     """Learns how long to wait from how long it has had to wait."""
@@ -127,6 +136,9 @@ class Tuned(Process):
         mean = sum(gaps) / Instant(len(gaps))
         deviation = sum(abs(gap - mean) for gap in gaps) / Instant(len(gaps))
         return mean + max(self.grain, 4 * deviation)
+
+
+label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
 
 
 def setup(

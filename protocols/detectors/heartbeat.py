@@ -25,6 +25,7 @@ from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, T
 from playground.protocol import detector, pids, stable, upon
 from playground.protocol.model import Link
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
+from playground.protocol.display import Pane, as_pairs, label_as
 
 NEVER: Sign = (0, 0)  # before every sign of life
 
@@ -88,6 +89,16 @@ class Process(Detector):
         """It has been silent for too long."""
         self.suspected |= {of}
         self.output(Suspect(of))
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            suspected=self.suspected,
+            heard=as_pairs(self.last, lambda sign: str(sign[1])),
+            incarnation=self.incarnation,
+        )
+
+
+label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
 
 
 def setup(

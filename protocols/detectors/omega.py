@@ -26,6 +26,7 @@ from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, T
 from playground.protocol import Clash, System, Verdict, always
 from playground.protocol import detector, pids, showpiece, stable, upon
 from playground.protocol.detector import Detector, Leader, Seq, Sign
+from playground.protocol.display import Pane, as_pairs, label_as
 
 NEVER: Sign = (0, 0)  # before every sign of life
 
@@ -108,6 +109,17 @@ class Process(Detector):
         """The fewest restarts are best; between equals, the first by name."""
         return (self.incarnation if who == self.pid else self.known(who)), who
 
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "",
+            leads=leads,
+            leader=self.leader,
+            suspected=self.suspected,
+            timeout=as_pairs({pid: self.patience(pid) for pid in self.others}),
+            incarnation=self.incarnation,
+        )
+
 
 class Beacon(Process):
     """Sends heartbeats as long as it leads, and otherwise listens only to its leader."""
@@ -137,6 +149,9 @@ class Beacon(Process):
         """Those that do not lead are silent anyway."""
         if who is not None and who == self.leader != self.pid:
             super().expect(who)
+
+
+label_as(Heartbeat, "#{seq} · incarnation {incarnation}")
 
 
 def setup(

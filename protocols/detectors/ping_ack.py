@@ -17,6 +17,7 @@ Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke Un
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, Timer
 from playground.protocol import detector, pids, stable, upon
 from playground.protocol.detector import Detector, Seq, Sign, Suspect, Trust
+from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import Link
 
 
@@ -84,6 +85,18 @@ class Process(Detector):
         if src in self.suspected:
             self.suspected -= {src}
             self.output(Trust(src))
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            suspected=self.suspected,
+            ping=self.k,
+            acked=as_pairs(self.answered),
+            missed=as_pairs(self.missed),
+        )
+
+
+label_as(Ping, "#{k[1]} · incarnation {k[0]}")
+label_as(Pong, "#{k[1]} · incarnation {incarnation}")
 
 
 def setup(

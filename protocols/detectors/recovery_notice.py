@@ -20,6 +20,7 @@ from itertools import permutations
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid
 from playground.protocol import System, Verdict, detector, pids, showpiece, stable, upon
 from playground.protocol.detector import Detector, Recovered, Sign
+from playground.protocol.display import Pane, as_pairs, label_as
 from playground.protocol.model import TRUST
 
 
@@ -49,6 +50,14 @@ class Process(Detector):
         self.last |= {who: (incarnation, 0)}
         self.output(Recovered(who))
         self.send(BackAgain(who, incarnation), to={*self.others} - {who, src})
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            incarnation=self.incarnation, known=as_pairs(self.last, lambda sign: str(sign[0]))
+        )
+
+
+label_as(BackAgain, "{who} · incarnation {incarnation}")
 
 
 def setup(n: int = 3) -> Nodes:

@@ -21,6 +21,7 @@ Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distribut
 from playground.protocol import Ask, Model, Nodes, Pid, System, Verdict
 from playground.protocol import detector, pids, showpiece, stable, upon
 from playground.protocol.detector import Accuse, Appoint, Clear, Detector, Leader, Suspect, Trust
+from playground.protocol.display import Pane
 
 
 class Process(Detector):
@@ -54,6 +55,12 @@ class Process(Detector):
         if who != self.leader:
             self.leader = who
             self.output(Leader(who))
+
+    def __pane__(self) -> Pane:
+        leads = self.leader == self.pid
+        return Pane(
+            "leader" if leads else "", leads=leads, suspected=self.suspected, leader=self.leader
+        )
 
 
 def setup(n: int = 3) -> Nodes:

@@ -26,6 +26,7 @@ from playground.protocol import Ask, Layers, Map, Message, Model, Nodes, Pid, Ro
 from playground.protocol import Timer, Verdict, groups, layer, majority, pids, ranked, showpiece
 from playground.protocol import upon
 from playground.protocol.detector import Accuse, Suspect, Trust
+from playground.protocol.display import Pane, as_list, describe, label_as, phrase, tally
 from playground.protocol.groups import Excluded, Installed, Join, Leave, Vid
 
 Count = Annotated[int, ranked]
@@ -219,6 +220,26 @@ class Member(Role):
     def begin(self) -> None:
         """Begin the new one."""
 
+    def __pane__(self) -> Pane:
+        trusted = [pid for pid in self.members if pid not in self.suspected]
+        role = "leader" if trusted[:1] == [self.pid] else "member"
+        if not self.members:
+            role = "excluded" if self.vid else "not a member"
+        elif not self.enough({*trusted}):
+            role = "minority"
+        change = f"led by {self.promised[1]}" if self.promised != NONE else ""
+        if self.target and self.accepts:
+            change = f"{tally(self.accepts, majority(self.members))} accepts"
+        elif self.target:
+            change = f"{tally(self.packs, len({*self.target, self.pid}))} acks"
+        return Pane(
+            phrase(role, self.members and f"view {self.vid}"),
+            leads=role == "leader",
+            view=as_list(self.members),
+            suspects=as_list(self.suspected),
+            change=change,
+        )
+
 
 def founders(n: int, first: int | None) -> tuple[Pid, ...]:
     """The members of view 1."""
@@ -226,6 +247,22 @@ def founders(n: int, first: int | None) -> tuple[Pid, ...]:
     if not 1 <= first <= n:
         raise ValueError(f"the first members are 1 to {n} of the n = {n} processes")
     return pids("p", first)
+
+
+label_as(Install, "view {vid} · {plan[0]}")
+label_as(Propose, "view {vid} · attempt {n}")
+label_as(Accepted, "view {vid} · attempt {n}")
+label_as(
+    Pack,
+    lambda m: phrase(
+        f"view {m.vid}",
+        f"attempt {describe(m.n)}",
+        m.accepted and f"accepted {describe(m.accepted[1][0])}",
+        m.held and f"{len(m.held)} unstable",
+    ),
+)
+label_as(Accept, "view {vid} · {plan[0]} · attempt {n}")
+label_as(Refused, "view {vid} · seen {seen}")
 
 
 def setup(

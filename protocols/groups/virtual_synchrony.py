@@ -28,6 +28,7 @@ from itertools import permutations
 from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, Pid, System, Timer
 from playground.protocol import Verdict, always, broadcast, groups, pids, showpiece, upon
 from playground.protocol.broadcast import CRASH_STOP, Broadcast, Delivered, Payload
+from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.groups import Vid
 from protocols.groups import group_membership as membership
 from protocols.groups.group_membership import NONE, Agreement, Member, Plan
@@ -142,6 +143,18 @@ class Process(Member):
             for m in waiting:
                 self.broadcast(m)
 
+    def __pane__(self) -> Pane:
+        causal = sorted(self.have, key=lambda mc: (mc.vid, sum(mc.after.values()), mc.sender))
+        pane = (
+            super()
+            .__pane__()
+            .plus(
+                delivered=as_log(mc.m for mc in causal),
+                held=as_list([*self.waiting, *(mc.m for mc in self.early)]),
+            )
+        )
+        return pane.only("view", "delivered", "held", "suspects", "change")
+
 
 def complete(messages: frozenset[MC]) -> list[MC]:
     """Those that can be delivered, each after all that its sender knew."""
@@ -157,6 +170,10 @@ def complete(messages: frozenset[MC]) -> list[MC]:
 def is_next(mc: MC, count: Mapping[tuple[Vid, Pid], int]) -> bool:
     known = all(count[mc.vid, pid] >= seq for pid, seq in mc.after.items())
     return known and count[mc.vid, mc.sender] == mc.seq - 1
+
+
+label_as(MC, "{m} · view {vid} · id {sender}.{seq}")
+label_as(Stab, "view {vid} · has {have}")
 
 
 def setup(

@@ -23,6 +23,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Decision, Input, Map, Message, Model, Nodes, Output, Pid
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, from_setup
 from playground.protocol import outputs, showpiece, stable, trace, upon
+from playground.protocol.display import Pane, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
 
@@ -88,6 +89,9 @@ class Machine(Role):
     def recover(self) -> None:
         self.ask()
 
+    def __pane__(self) -> Pane:
+        return Pane(tx=self.tx, open=as_pairs(self.open))
+
 
 class Bank(Role):
     balance: int = from_setup(stable)
@@ -116,6 +120,19 @@ class Bank(Role):
     @upon(Done)
     def settle(self, src: Pid, tx: Number) -> None:
         self.unpaid -= {tx}
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            balance=self.balance,
+            ledger=as_log(self.ledger, lambda debit: f"{debit[0]}:{debit[1]}"),
+            unpaid=as_log(self.unpaid),
+            refused=as_log(self.refused),
+        )
+
+
+label_as(Debit, "{amount} · tx {tx}")
+label_as(Cash, "{amount} · tx {tx}")
+label_as(Declined, "tx {tx}")
 
 
 def setup(balance: int = 1000, drawer: Literal["once", "again"] = "once") -> Nodes:

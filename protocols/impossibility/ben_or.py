@@ -34,6 +34,7 @@ from playground.protocol import Verdict, always, at_most_one_per, consensus, maj
 from playground.protocol import pids, ranked, sent, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value, decisions
 from playground.protocol.diaries import diary
+from playground.protocol.display import Pane, as_list, label_as, tally
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 Round = Annotated[int, ranked]
@@ -133,6 +134,19 @@ class Process(Role):
     @upon(Coin)
     def obey(self, value: Value) -> None:
         self.begin(value)
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"process · round {self.r}",
+            value=self.value,
+            reports=tally(self.heard_in(1), self.enough()),
+            proposals=tally(self.heard_in(2), self.enough()),
+            received=as_list(self.heard_in(min(self.step, 2))),
+        )
+
+
+label_as(Report, "round {r} · {value}")
+label_as(Proposal, "round {r} · {value}")
 
 
 def setup(n: int = 3, f: int = 1, coin: Luck = "random", rounds: int | None = None) -> Nodes:

@@ -30,6 +30,7 @@ from playground.protocol import Ask, Decision, Input, Message, Model, Nodes, Pid
 from playground.protocol import System, Verdict
 from playground.protocol.pictures import Table, grid, picture
 from playground.protocol import always, at_most_one, eventually, inputs, outputs, showpiece, upon
+from playground.protocol.display import Pane, label_as
 
 Plan = str
 Action = Literal["attack", "stay"]
@@ -78,6 +79,9 @@ class General(Role):
     def dares(self) -> bool:
         return self.got >= self.threshold
 
+    def __pane__(self) -> Pane:
+        return Pane(got=f"{self.got} · needs {self.threshold}", decision=self.decision)
+
 
 class Planner(General):
     """General A, who makes the plan."""
@@ -94,6 +98,12 @@ class Planner(General):
 
     def dares(self) -> bool:
         return self.plan is not None and self.got >= self.threshold
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(plan=self.plan)
+
+
+label_as(M, "#{k} · {plan}")
 
 
 def setup(K: int = 3, tA: int | None = None, tB: int | None = None, copies: int = 1) -> Nodes:

@@ -38,6 +38,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Input, Map, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import Signed, System, Tick, Verdict, always, eventually, from_setup
 from playground.protocol import measure, outputs, pids, sent, upon
+from playground.protocol.display import Pane, as_list, label_as, phrase
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.replies import no_reply
 
@@ -121,6 +122,19 @@ class Actor(Role):
         if me == n - 1:
             return self.actors[alone]
         return self.actors[n - 1 if me == alone else (k - me) % (n - 1)]
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"actor · round {self.r}",
+            plan=self.plan,
+            benefit=self.b * len(self.useful),
+            cost=self.c * self.paid,
+            cheats=as_list(self.cheats),
+        )
+
+
+label_as(Update, lambda m: phrase(f"round {m.r}", m.empty and "empty"))
+label_as(Fined, "{who} · round {r}")
 
 
 def setup(

@@ -35,6 +35,7 @@ from playground.protocol import Moment, Nodes, Output, Pid, Role, System, Timer,
 from playground.protocol import between, eventually, outputs, pids, ranked, registers, sent
 from playground.protocol import showpiece, stable, upon
 from playground.protocol.diaries import diary
+from playground.protocol.display import Pane, describe, expiry_label, label_as, phrase
 from playground.protocol.model import TRUST, Link
 from playground.protocol.pictures import (
     Bar,
@@ -202,6 +203,15 @@ class Client(Role):
             self.rest()
             self.output(Fenced())
 
+    def __pane__(self) -> Pane:
+        write = "" if self.todo is None else f"write {describe(self.todo)}"
+        return Pane(
+            phrase("client", self.dead and "killed"),
+            pending="read" if self.reading else write,
+            epoch=self.epoch,
+            lease=expiry_label(self.expiry, self.local_time()),
+        )
+
 
 class Grantor(Role):
     """Lends the lease to one client at a time."""
@@ -236,6 +246,11 @@ class Grantor(Role):
         self.expiry = self.local_time() + self.term
         self.send(LeaseGrant(nonce, self.epoch), to=src)
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            holder=self.holder, epoch=self.epoch, lease=expiry_label(self.expiry, self.local_time())
+        )
+
 
 class Killer(Grantor):
     """Has the last holder cut off before it lends the lease to another client."""
@@ -263,6 +278,9 @@ class Killer(Grantor):
     def bury(self, src: Pid, who: Pid) -> None:
         """That client can't write any more, so it does not matter what it believes."""
         self.killed |= {who}
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(killed=self.killed)
 
 
 class Storage(Role):
@@ -302,6 +320,9 @@ class Storage(Role):
             self.send(Refused(self.epoch), to=src)
         return epoch < self.epoch
 
+    def __pane__(self) -> Pane:
+        return Pane(value=self.value, epoch=self.epoch, writer=self.writer)
+
 
 class Gate(Storage):
     """Keeps out the dead; the others may write."""
@@ -319,6 +340,18 @@ class Gate(Storage):
         if src in self.killed:
             self.send(Dead(), to=src)
         return src in self.killed
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(killed=self.killed)
+
+
+label_as(LeaseReq, "nonce {nonce}")
+label_as(Deny, "nonce {nonce}")
+label_as(Written, "nonce {nonce}")
+label_as(LeaseGrant, "epoch {epoch} · nonce {nonce}")
+label_as(Write, "{value} · epoch {epoch}")
+label_as(Fetched, "{value} · epoch {epoch}")
+label_as(Loaded, "{value} · epoch {epoch}")
 
 
 def setup(

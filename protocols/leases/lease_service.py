@@ -28,6 +28,7 @@ from playground.protocol import Message, Model, Moment, Nodes, Output, Pid, Role
 from playground.protocol import Verdict, always, between, eventually, outputs, pids, ranked
 from playground.protocol import showpiece, stable, upon
 from playground.protocol.diaries import diary
+from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 from playground.protocol.replies import answers, no_reply
@@ -165,6 +166,15 @@ class Holder(Role):
             self.output(Lost(epoch))
             self.send(Release(epoch), to=self.grantor)
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            "owner" if self.owns() else "",
+            leads=self.owns(),
+            lease=expiry_label(self.expiry, self.local_time()),
+            epoch=self.epoch,
+            asked_at=self.t0,
+        )
+
 
 class Grantor(Role):
     """Lends the lease to one node at a time."""
@@ -215,6 +225,16 @@ class Grantor(Role):
         if (src, epoch) == (self.holder, self.epoch):
             self.holder = None
             self.granted = self.expiry = None
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            holder=self.holder, epoch=self.epoch, lease=expiry_label(self.expiry, self.local_time())
+        )
+
+
+label_as(LeaseReq, "term {term} · nonce {nonce}")
+label_as(LeaseGrant, "epoch {epoch} · term {term} · nonce {nonce}")
+label_as(Deny, "nonce {nonce}")
 
 
 def setup(

@@ -22,6 +22,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Timestamp = int  # the writer counts its writes; 0 is what was there before
@@ -72,6 +73,9 @@ class Writer(Role):
             self.cancel_timer(Again())
             self.output(Written(value))
 
+    def __pane__(self) -> Pane:
+        return Pane(writing=self.v, t=self.t, acks=tally(self.acks, majority(self.servers)))
+
 
 class Server(Role):
     """Stores the newest value that it was told, by the writer or by a reader."""
@@ -89,6 +93,9 @@ class Server(Role):
     @upon(Query)
     def tell(self, src: Pid, r: Nonce) -> None:
         self.send(Present(self.t, self.v, r), to=src)
+
+    def __pane__(self) -> Pane:
+        return Pane(value=OnDisk(self.v, "v"), t=self.t)
 
 
 class Reader(Role):
@@ -160,6 +167,25 @@ class Reader(Role):
         self.phase, self.answers = "idle", Map()
         self.cancel_timer(Again())
         self.output(Returned(self.newest[1]))
+
+    def __pane__(self) -> Pane:
+        needed = majority(self.servers)
+        return Pane(
+            phase=self.phase,
+            replies=tally(self.answers, needed),
+            newest=_version(self.newest),
+            acks=tally(self.acks, needed),
+        )
+
+
+def _version(pair: Pair) -> str:
+    return f"{describe(pair[1])} · t {pair[0]}"
+
+
+label_as(Store, "{v} · t {t}")
+label_as(Stored, "t {t}")
+label_as(Query, "op {r}")
+label_as(Present, "{v} · t {t} · op {r}")
 
 
 def setup(servers: int = 3, readers: int = 2, skip_unanimous: bool = False) -> Nodes:

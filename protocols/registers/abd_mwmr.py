@@ -23,6 +23,7 @@ from typing import Literal
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, registers, showpiece, stable, upon
+from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
@@ -106,6 +107,15 @@ class Client(Role):
     def done(self) -> None:
         """Tell the result."""
 
+    def __pane__(self) -> Pane:
+        replies = self.answers if self.phase == "asking" else self.acks
+        t, value = self.pair
+        return Pane(
+            phase=self.phase,
+            quorum="" if self.phase == "idle" else tally(replies, majority(self.servers)),
+            stores=f"{describe(value)} {describe(t)}" if t != ZERO else "",
+        )
+
 
 class Writer(Client):
     """Stores something newer than all that a majority knows of."""
@@ -147,6 +157,9 @@ class Server(Role):
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
 
+    def __pane__(self) -> Pane:
+        return Pane(value=OnDisk(self.v, "v"), t=self.t)
+
 
 class Reader(Client):
     """Writes back what it returns, so that nobody reads an older value afterwards."""
@@ -157,6 +170,12 @@ class Reader(Client):
 
     def done(self) -> None:
         self.output(Returned(self.pair[1]))
+
+
+label_as(Store, "{v} · t {t}")
+label_as(Stored, "t {t}")
+label_as(Query, "op {r}")
+label_as(Present, "{v} · t {t} · op {r}")
 
 
 def setup(servers: int = 3, writers: int = 2, readers: int = 2) -> Nodes:

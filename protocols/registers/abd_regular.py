@@ -26,6 +26,7 @@ from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Rol
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import outputs, pids, showpiece, stable, upon
 from playground.protocol import registers
+from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Timestamp = int  # the writer counts its writes; 0 is what was there before
@@ -78,6 +79,9 @@ class Writer(Role):
     def enough(self) -> int:
         return majority(self.servers)
 
+    def __pane__(self) -> Pane:
+        return Pane(writing=self.v, t=self.t, acks=tally(self.acks, self.enough()))
+
 
 class Server(Role):
     """Stores the newest value that it was told."""
@@ -95,6 +99,9 @@ class Server(Role):
     @upon(Query)
     def tell(self, src: Pid, r: Nonce) -> None:
         self.send(Present(self.t, self.v, r), to=src)
+
+    def __pane__(self) -> Pane:
+        return Pane(value=OnDisk(self.v, "v"), t=self.t)
 
 
 class Reader(Role):
@@ -141,6 +148,14 @@ class Reader(Role):
     def enough(self) -> int:
         return majority(self.servers)
 
+    def __pane__(self) -> Pane:
+        newest = max(self.answers.values(), key=lambda pair: pair[0], default=None)
+        return Pane(
+            phase="reading" if self.r else "idle",
+            replies=self.r and tally(self.answers, self.enough()),
+            newest=newest and _version(newest),
+        )
+
 
 class RememberingReader(Reader):
     """Never returns anything older than what it returned before."""
@@ -151,6 +166,19 @@ class RememberingReader(Reader):
         if newest[0] > self.last[0]:
             self.last = newest
         super().finish(self.last)
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(last=_version(self.last))
+
+
+def _version(pair: Pair) -> str:
+    return f"{describe(pair[1])} · t {pair[0]}"
+
+
+label_as(Store, "{v} · t {t}")
+label_as(Stored, "t {t}")
+label_as(Query, "op {r}")
+label_as(Present, "{v} · t {t} · op {r}")
 
 
 def setup(servers: int = 3, writers: int = 1, readers: int = 2, remember: bool = False) -> Nodes:

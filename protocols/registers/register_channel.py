@@ -24,6 +24,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Record, Role, Timer
 from playground.protocol import layers, pids, transports, upon
+from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.memory import Memory, client_of, hosts, register_of
 from playground.protocol.model import Link
 from playground.protocol.registers import Read, Returned, Value, Write, Written
@@ -88,6 +89,13 @@ class Process(Role):
         self.taken |= {owner: max(taken, len(letters))}
         self.set_timer(Poll(owner))
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            sent=as_log(body for _, body in self.sent),
+            written=f"{self.written} of {len(self.sent)}",
+            taken=as_pairs(self.taken),
+        )
+
 
 class Sender(Role):
     """Writes one message at a time, and waits until the receiver has taken it."""
@@ -130,6 +138,9 @@ class Sender(Role):
         else:
             self.set_timer(Poll(owner))
 
+    def __pane__(self) -> Pane:
+        return Pane(queue=as_list(self.waiting), number=self.n, awaits="ack" if self.open else "")
+
 
 class Receiver(Role):
     """Takes the message with the next number, and then says that it did."""
@@ -161,9 +172,16 @@ class Receiver(Role):
     def go_on(self, owner: Pid, value: Value) -> None:
         self.set_timer(Poll(self.sender))
 
+    def __pane__(self) -> Pane:
+        return Pane(last_taken=self.last)
+
 
 def following(n: int, numbers: int) -> int:
     return (n + 1) % numbers if numbers else n + 1
+
+
+label_as(Log, lambda log: f"[{as_log(body for _, body in log.letters)}]")
+label_as(Letter, "#{n} {body}")
 
 
 def setup(

@@ -28,6 +28,7 @@ from typing import Literal
 
 from playground.protocol import Ask, Choice, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import pids, registers, showpiece, upon
+from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.memory import Memory
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
@@ -88,6 +89,11 @@ class Register(Memory):
     def show(self, value: Value | None, to: Pid, n: int) -> None:
         self.send(Loaded(n, value), to=to)
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"{self.kind} register", value=self.value, writing=as_list(self.writing.values())
+        )
+
 
 class Client(Role):
     """Does one thing at a time.  If it is asked for another one, it gives up what it has begun, and
@@ -106,6 +112,9 @@ class Client(Role):
     def ends(self, src: Pid, n: int) -> bool:
         """Is this the answer that it waits for?  Only the register knows what is in it."""
         return self.busy and (src, n) == (self.register, self.given_up)
+
+    def __pane__(self) -> Pane:
+        return Pane(operation="pending" if self.busy else "")
 
 
 class Writer(Client):
@@ -135,6 +144,15 @@ class Reader(Client):
         if self.ends(src, n):
             self.busy = False
             self.output(Returned(value))
+
+
+label_as(Store, "{value}")
+label_as(Stored, "{value}")
+label_as(Loaded, "{value}")
+label_as(Begun, lambda m: f"n {m.n}" if m.n else "")
+label_as(Finish, lambda m: f"n {m.n}" if m.n else "")
+label_as(Load, lambda m: f"n {m.n}" if m.n else "")
+label_as(Show, "{value} to {to}")
 
 
 def setup(

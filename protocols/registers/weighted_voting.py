@@ -17,6 +17,7 @@ from collections.abc import Collection
 
 from playground.protocol import Ask, Map, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import eventually, pids, registers, stable, upon
+from playground.protocol.display import Pane, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 from protocols.registers import abd_mwmr as abd
 from protocols.registers.abd_mwmr import ZERO, Again, Nonce, Pair, Phase, Present, Query
@@ -74,6 +75,14 @@ class Client(Role):
     def found(self, newest: Pair) -> None:
         """Go on from there."""
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            phase=self.phase,
+            read_votes=tally(self.count_votes(self.answers), self.r)
+            if self.phase == "asking"
+            else "",
+        )
+
 
 class Writer(Client):
     """Stores something newer."""
@@ -114,6 +123,18 @@ class Writer(Client):
             self.phase = "idle"
             self.cancel_timer(Again())
             self.output(Written(self.value))
+
+    def __pane__(self) -> Pane:
+        return (
+            super()
+            .__pane__()
+            .plus(
+                write_votes=tally(self.count_votes(self.acks), self.w)
+                if self.phase == "storing"
+                else "",
+                value=self.value,
+            )
+        )
 
 
 class Reader(Client):

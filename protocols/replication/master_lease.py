@@ -24,6 +24,7 @@ from fractions import Fraction
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Timer, Verdict, always, logs, majority, upon
+from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, lease_table, picture
@@ -98,6 +99,16 @@ class Server(multi_paxos.Server):
         """The master knows all that is committed, once it has seen to what others had begun."""
         if self.owns_at(self.local_time()) and self.done >= self.old:
             self.output(Confirmed(number, self.done))
+
+    def __pane__(self) -> Pane:
+        now = self.local_time()
+        granted = self.master and f"{self.master} {expiry_label(self.until, now)}"
+        pane = super().__pane__().plus(lease="held" if self.owns_at(now) else granted)
+        return pane.only("log", "accepted", "promised", "quorum", "lease")
+
+
+label_as(Renew, "{ballot} · asked at {asked}")
+label_as(Promise, "{ballot} · asked at {asked}")
 
 
 def setup(

@@ -29,6 +29,16 @@ from playground.protocol import Ask, Clash, Instant, Layers, Map, Message, Model
 from playground.protocol import System, Timer, Verdict, always, between, ever, layer, logs, majority
 from playground.protocol import pids, ranked, showpiece, stable, upon
 from playground.protocol.detector import Appoint, Leader
+from playground.protocol.display import (
+    Listing,
+    OnDisk,
+    Pane,
+    as_list,
+    as_log,
+    describe,
+    label_as,
+    tally,
+)
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
@@ -254,6 +264,30 @@ class Server(Role):
         if self.done:
             self.send(Decide(self.done, self.log[self.done]), to=self.others())
 
+    def __pane__(self) -> Pane:
+        quorum = ""
+        if self.phase == "reading":
+            quorum = tally(self.gathered, majority(self.acceptors(self.done + 1)))
+        elif self.phase == "leading" and self.imposed:
+            slot = min(self.imposed)
+            quorum = f"{tally(self.acks.get(slot, ()), majority(self.acceptors(slot)))} for #{slot}"
+        following = f"follows {self.leader}" if self.leader not in (None, self.pid) else "follower"
+        status = {"leading": "leader", "reading": "candidate"}.get(self.phase, following)
+
+        def entry(slot: Slot) -> str:
+            gap = slot > 1 and slot - 1 not in self.log
+            return f"#{slot}:" * gap + logs.command_label(self.log[slot])
+
+        return Pane(
+            status,
+            leads=self.phase == "leading",
+            log=as_log(self.log, entry),
+            accepted=OnDisk(_accepted(self.votes.without(*self.log)), "votes"),
+            promised=self.promised,
+            quorum=quorum,
+            queued=as_list(self.waiting, logs.command_label),
+        )
+
 
 class Founder(Server):
     """Owns the lowest ballot of all, below which nothing can have been accepted."""
@@ -266,6 +300,19 @@ class Founder(Server):
             self.round, self.ballot, self.phase = 1, (1, self.pid), "leading"
             self.set_timer(Retry(), after=self.patience)
             self.serve()
+
+
+def _accepted(votes: Map[Slot, Vote]) -> Listing:
+    return as_log(votes, lambda slot: f"#{slot}:{logs.command_label(votes[slot][1])}")
+
+
+label_as(Read, "{ballot} · from #{start}")
+label_as(Gather, lambda m: f"{describe(m.ballot)} · accepted {_accepted(m.votes)}")
+label_as(Impose, lambda m: f"{describe(m.ballot)} · #{m.slot} {logs.command_label(m.command)}")
+label_as(Ack, "{ballot} · #{slot}")
+label_as(Abort, "{ballot} · seen {seen}")
+label_as(Decide, lambda m: f"#{m.slot} {logs.command_label(m.command)}")
+label_as(Learn, "#{slot}")
 
 
 def setup(
@@ -319,7 +366,8 @@ def logs_by_slot(system: System) -> Table:
     """The log of each server: ✓ committed, ? open, with the ballot that it accepted."""
     servers = system.all(Server)
     known = {
-        s.pid: {i: f"{logs.said(c)} ({n},{by})" for i, ((n, by), c) in s.votes.items()} | {**s.log}
+        s.pid: {i: f"{logs.command_label(c)} ({n},{by})" for i, ((n, by), c) in s.votes.items()}
+        | {**s.log}
         for s in servers
     }
     table = logs.by_slot(known, {s.pid: s.done for s in servers})

@@ -30,6 +30,7 @@ from playground.protocol import Ask, Clash, Layers, Map, Message, Model, Nodes, 
 from playground.protocol import System, Timer, Verdict, always, eventually, from_setup, layer, logs
 from playground.protocol import ranked, showpiece, stable, upon
 from playground.protocol.detector import Accuse, Appoint, Detector, Suspect
+from playground.protocol.display import Pane, as_list, as_log, as_pairs, label_as
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
@@ -157,6 +158,27 @@ class Replica(Role):
             if self.leads():
                 self.written = command.epoch
                 self.replicate()
+
+    def __pane__(self) -> Pane:
+        role = "backup" if self.pid in self.group.members else "excluded"
+        return Pane(
+            f"{'primary' if self.leads() else role} · epoch {self.group.epoch}",
+            leads=self.leads(),
+            log=as_log(self.log.values(), logs.command_label),
+            commit=f"{self.done} of {len(self.log)}",
+            group=as_list(self.group.members),
+            copied=as_pairs(self.copied) if self.leads() else "",
+        )
+
+
+label_as(Group, "epoch {epoch} {members}")
+label_as(
+    Copy,
+    lambda m: (
+        f"epoch {m.epoch} · log {as_log(m.log.values(), logs.command_label)} · commit {m.done}"
+    ),
+)
+label_as(Copied, "epoch {epoch} · up to #{length}")
 
 
 def setup(n: int = 3, groups: Layers = Layers("replication/multi_paxos")) -> Nodes:

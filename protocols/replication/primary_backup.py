@@ -29,6 +29,7 @@ from playground.protocol import Ask, Clash, Deadline, Instant, Layers, Map, Mess
 from playground.protocol import Nodes, Pid, Role, System, Timer, Verdict, always, layer, logs
 from playground.protocol import ranked, stable, upon
 from playground.protocol.detector import PUNCTUAL, Accuse, Suspect
+from playground.protocol.display import Pane, as_list, as_log, as_pairs, expiry_label, label_as
 from playground.protocol.model import Assumption
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
@@ -147,6 +148,17 @@ class Replica(Role):
             self.carry_out(done)
             self.send(Updated(epoch, len(log)), to=src)
 
+    def __pane__(self) -> Pane:
+        leads = self.primary == self.pid
+        return Pane(
+            f"{'primary' if leads else 'backup'} · epoch {self.epoch}",
+            leads=leads,
+            log=as_log(self.log.values(), logs.command_label),
+            commit=f"{self.done} of {len(self.log)}",
+            acked=as_pairs(self.acked) if leads else "",
+            suspects=as_list(self.dead),
+        )
+
 
 class Leased(Replica):
     """One of two replicas, of which the primary acts only while the other has promised not to."""
@@ -200,6 +212,21 @@ class Leased(Replica):
             self.set_timer(TakeOverNow(), after=left)
         else:
             super().take_over()
+
+    def __pane__(self) -> Pane:
+        expiry = self.lease if self.primary == self.pid else self.promised
+        return super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
+
+
+label_as(Update, lambda m: f"epoch {m.epoch} · #{m.slot} {logs.command_label(m.command)}")
+label_as(Updated, "epoch {epoch} · #{slot}")
+label_as(Done, "epoch {epoch} · #{slot}")
+label_as(
+    TakeOver,
+    lambda m: (
+        f"epoch {m.epoch} · log {as_log(m.log.values(), logs.command_label)} · commit {m.done}"
+    ),
+)
 
 
 def setup(

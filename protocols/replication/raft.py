@@ -37,6 +37,7 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Input, Instant, Map, Message, Model, Nodes, Pid, Record
 from playground.protocol import Role, System, Timer, Verdict, always, eventually, ever, logs
 from playground.protocol import majority, pids, ranked, showpiece, stable, upon
+from playground.protocol.display import Pane, as_list, as_log, label_as, subscript, tally
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 from playground.protocol.replies import no_reply
@@ -401,6 +402,18 @@ class Server(Role):
         if self.pid not in self.members() and self.may_change():
             self.state, self.leader = "follower", None
 
+    def __pane__(self) -> Pane:
+        members, leads = self.members(), self.state == "leader"
+        votes = tally(self.votes & members, majority([*members]))
+        return Pane(
+            f"{self.state if leads or self.pid in members else 'non-member'} · term {self.term}",
+            leads=leads,
+            log=as_log(self.log.values(), _entry_label),
+            commit=f"{self.commit_index} of {len(self.log)}",
+            leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
+            voted_for=self.voted_for,
+        )
+
 
 class Careful(Server):
     """Asks before it opens a term, and leads only as long as a majority answers (thesis, 9.6)."""
@@ -455,6 +468,27 @@ class Careful(Server):
         if term == self.term and self.state == "leader":
             self.answered |= {src}
         super().advance(src, term, success, match)
+
+
+def _entry_label(entry: Entry) -> str:
+    term, command = entry
+    return logs.command_label(command) + subscript(term)
+
+
+def _append_label(m: AppendEntries) -> str:
+    entries = f"#{m.prev_index + 1} {as_list(m.entries, _entry_label)}"
+    return f"term {m.term} · {entries if m.entries else 'heartbeat'} · commit {m.commit}"
+
+
+label_as(Members, "{servers}")
+label_as(RequestVote, "term {term} · last #{last_index} of term {last_term}")
+label_as(PreVote, "term {term} · last #{last_index} of term {last_term}")
+label_as(Vote, lambda m: f"term {m.term} · {'granted' if m.granted else 'denied'}")
+label_as(PreVoted, lambda m: f"term {m.term} · {'granted' if m.granted else 'denied'}")
+label_as(AppendEntries, _append_label)
+label_as(
+    Appended, lambda m: f"term {m.term} · {f'ok up to #{m.match}' if m.success else 'rejected'}"
+)
 
 
 def setup(n: int = 3, spare: int = 0, noop: bool = True, prevote: bool = False) -> Nodes:
@@ -541,7 +575,8 @@ def logs_by_slot(system: System) -> Table:
     """The log of each server, with terms: ✓ committed, ? not known to be."""
     servers = system.all(Server)
     entries = {
-        s.pid: Map((i, f"{logs.said(c)} (t{t})") for i, (t, c) in s.log.items()) for s in servers
+        s.pid: Map((i, f"{logs.command_label(c)} (t{t})") for i, (t, c) in s.log.items())
+        for s in servers
     }
     table = logs.by_slot(entries, {s.pid: s.commit_index for s in servers})
     return logs.of_servers(system, table, [s.pid for s in servers if s.state == "leader"])

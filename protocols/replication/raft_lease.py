@@ -23,6 +23,7 @@ from itertools import permutations
 
 from playground.protocol import Ask, Clash, Deadline, Instant, Map, Message, Model, Moment
 from playground.protocol import Nodes, Pid, System, Verdict, always, logs, pids, upon
+from playground.protocol.display import Pane, expiry_label, label_as
 from playground.protocol.logs import Confirm, Confirmed, Slot, Submit
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Table, lease_table, picture
@@ -126,6 +127,13 @@ class Server(Careful):
     def expires(self, asked: Instant) -> Instant:
         """The others began to count later, maybe by faster clocks."""
         return asked + self.timeout * (1 - self.rho) / (1 + self.rho)
+
+    def __pane__(self) -> Pane:
+        expiry = self.lease if self.state == "leader" and not self.offered else None
+        return super().__pane__().plus(lease=expiry_label(expiry or None, self.local_time()))
+
+
+label_as(RequestVoteNow, "term {term} · last #{last_index} of term {last_term}")
 
 
 def setup(n: int = 3, timeout: Instant = Instant(10), rho: Fraction = Fraction(0)) -> Nodes:

@@ -21,6 +21,7 @@ Source   Lamport, "The Part-Time Parliament" (1998), section 3.3.6, and "Paxos M
 from dataclasses import field
 
 from playground.protocol import Ask, Instant, Layers, Map, Model, Nodes, Pid, Record, logs, upon
+from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.logs import Slot, Submit
 from protocols.replication import multi_paxos
 from protocols.replication.multi_paxos import Ballot, Gather, Read, Vote
@@ -83,6 +84,13 @@ class Server(multi_paxos.Server):
         if self.phase == "leading":
             missing = set(self.servers) - set(self.gathered)
             self.send(Read(self.ballot, self.done + 1), to=missing)
+
+    def __pane__(self) -> Pane:
+        pane = super().__pane__().plus(config=as_list(self.acceptors(self.done + 1)))
+        return pane.only("log", "accepted", "promised", "quorum", "config")
+
+
+label_as(Acceptors, "{servers}")
 
 
 def setup(

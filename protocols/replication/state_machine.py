@@ -30,6 +30,7 @@ from playground.protocol import Ask, Instant, Layers, Map, Message, Model, Nodes
 from playground.protocol import Timer, Verdict, always, at_most_one_per, initially, layer, pids
 from playground.protocol import services, stable, upon
 from playground.protocol.detector import Appoint
+from playground.protocol.display import Pane, as_list, as_pairs, label_as, layer_pane
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
 from playground.protocol.roles import stack
 from playground.protocol.services import OBJECTS, Call, Executed, Kind, Returned, Value, applied
@@ -76,6 +77,13 @@ class Client(services.Client):
             self.cancel_timer(Resend())
             self.output(Returned(result))
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            pending=self.asked and services.call_label(self.asked.f, self.asked.value),
+            number=self.number,
+            via=self.replicas[self.at % len(self.replicas)],
+        )
+
 
 class Replica(Role):
     """Carries out what the log says."""
@@ -112,6 +120,17 @@ class Replica(Role):
             if command in self.waiting:
                 self.send(self.last[client], to=client)
         self.waiting -= {command}
+
+    def __pane__(self) -> Pane:
+        order = layer_pane(self, "order")
+        return Pane(
+            order.status,
+            leads=order.leads,
+            state=self.state,
+            applied=self.slot,
+            pending=as_list(self.waiting, lambda m: services.call_label(m.f, m.value)),
+            answered=as_pairs(self.last, lambda reply: str(reply.number)),
+        )
 
 
 class Reader(Replica):
@@ -150,6 +169,10 @@ class Reader(Replica):
                 self.readable = self.readable.without(question)
                 self.reading = self.reading.without(question)
                 self.send(Reply(number, result), to=client)
+
+
+label_as(Request, lambda m: f"{services.call_label(m.f, m.value)} · {m.client} #{m.number}")
+label_as(Reply, lambda m: f"#{m.number} · {services.result_label(m.result)}")
 
 
 def setup(

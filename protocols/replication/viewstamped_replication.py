@@ -33,6 +33,7 @@ from typing import Annotated, Literal
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, logs, majority, pids, ranked, showpiece, stable
 from playground.protocol import upon
+from playground.protocol.display import Pane, as_log, label_as, tally
 from playground.protocol.logs import Command, Committed, Slot, Submit
 from playground.protocol.pictures import Table, picture
 
@@ -277,6 +278,25 @@ class Replica(Role):
             if self.commit == len(self.log):
                 self.send(Commit(self.view, self.commit), to=self.others())
 
+    def __pane__(self) -> Pane:
+        primary, needed = self.primary(self.view), majority(self.replicas)
+        quorum = ""
+        if self.status == "recovering":
+            quorum = tally(self.responses, needed)
+        elif self.status == "view-change":
+            quorum = tally(self.changes if primary == self.pid else {self.pid, *self.votes}, needed)
+        elif self.leads() and self.commit < len(self.log):
+            oks = 1 + sum(op > self.commit for op in self.oks.values())
+            quorum = f"{tally(oks, needed)} for #{self.commit + 1}"
+        return Pane(
+            f"{'primary' if self.leads() else 'backup'} · view {self.view}",
+            leads=self.leads(),
+            log=as_log(self.log.values(), logs.command_label),
+            commit=f"{self.commit} of {len(self.log)}",
+            status=self.status,
+            quorum=quorum,
+        )
+
 
 class OnDisk(Replica):
     """Has all that counts on its disk, so a crash is no more than a pause."""
@@ -287,6 +307,23 @@ class OnDisk(Replica):
 
     def recover(self) -> None:
         self.start()
+
+
+def _log_label(m: DoViewChange | StartView | NewState | RecoveryResponse) -> str:
+    if m.log is None:
+        return f"view {m.view}"
+    return f"view {m.view} · log {as_log(m.log.values(), logs.command_label)} · commit {m.commit}"
+
+
+label_as(
+    Prepare,
+    lambda m: f"view {m.view} · #{m.op} {logs.command_label(m.command)} · commit {m.commit}",
+)
+label_as(PrepareOK, "view {view} · #{op}")
+label_as(DoViewChange, _log_label)
+label_as(StartView, _log_label)
+label_as(NewState, _log_label)
+label_as(RecoveryResponse, _log_label)
 
 
 def setup(n: int = 3, disk: bool = False) -> Nodes:

@@ -19,6 +19,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, from_setup, pids, transports, upon
+from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 from playground.protocol.transports import Arrived, Transmit
@@ -62,6 +63,9 @@ class Sender(Role):
 
     def may_send(self) -> bool:
         return self.credits > 0
+
+    def __pane__(self) -> Pane:
+        return Pane(credits=self.credits, blocked=as_list(packet.body for packet in self.blocked))
 
 
 class Switch(Role):
@@ -117,6 +121,13 @@ class Switch(Role):
         self.send(packet, to=packet.to)
         self.send(Credit(), to=packet.sender)
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            queue=as_list(self.queue, lambda packet: f"{describe(packet.body)}>{packet.to}"),
+            busy=as_list(self.busy),
+            overtaken=as_pairs(self.overtaken),
+        )
+
 
 class Receiver(Role):
     """Takes one packet at a time."""
@@ -125,6 +136,9 @@ class Receiver(Role):
     def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:
         self.output(Arrived(sender, body))
         self.send(Ready(), to=SWITCH)
+
+
+label_as(Packet, "{body} · {sender} to {to}")
 
 
 def setup(

@@ -23,6 +23,7 @@ from typing import Literal
 
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Pid, Role, System
 from playground.protocol import Verdict, always, pids, transports, upon
+from playground.protocol.display import Pane, as_log
 from playground.protocol.model import TRUST, Link
 from playground.protocol.transports import Arrived, Transmit, handed, streams
 
@@ -49,6 +50,9 @@ class Node(Role):
     def receive(self, src: Pid, body: str) -> None:
         self.inbox += (body,)
         self.output(Arrived(src, body))
+
+    def __pane__(self) -> Pane:
+        return Pane(inbox=as_log(self.inbox))
 
 
 def setup(

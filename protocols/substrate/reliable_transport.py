@@ -28,6 +28,7 @@ from typing import Any
 
 from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Output, Pid, Role, Timer
 from playground.protocol import pids, stable, transports, upon
+from playground.protocol.display import Pane, as_list, as_pairs, label_as
 from playground.protocol.model import TRUST
 from playground.protocol.transports import Arrived, Transmit
 from protocols.substrate import links
@@ -149,6 +150,21 @@ class Endpoint(Role):
         if queue:
             self.output(Unsure(other, queue[: self.window]))
         self.pass_on(other, 0)
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            unacked=as_list(body for queue in self.queue.values() for body in queue),
+            acked=as_pairs(self.first),
+            expects=as_pairs(self.expected),
+            buffered=as_list(self.early.values()),
+            incarnation=self.incarnation,
+        )
+
+
+label_as(Data, "#{seq} {body} · incarnation {mine}>{yours}")
+label_as(Ack, "next #{next} · incarnation {mine}>{yours}")
+label_as(Reset, "incarnation {mine}>{yours}")
+label_as(Unsure, "{bodies} · to {to}")
 
 
 def setup(

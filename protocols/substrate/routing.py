@@ -29,6 +29,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import always, in_flight, pids, showpiece, transports, upon
+from playground.protocol.display import label_as
 from playground.protocol.graphs import Edge, Graph, cycle, hypercube, ring
 from playground.protocol.model import TRUST
 from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
@@ -84,6 +85,9 @@ class Router(Role):
         if self.rule == "dateline" and near == self.all[0]:
             return Crossed(*packet)
         return packet
+
+
+label_as(Packet, "{body} · {sender} to {to}")
 
 
 def setup(rule: Rule = "dateline", n: int = 4, room: int = 1) -> Nodes:

@@ -28,6 +28,7 @@ from typing import Any, Literal
 
 from playground.protocol import Ask, Clash, Input, Message, Model, Nodes, Output, Pid, Role, System
 from playground.protocol import Verdict, always, in_flight, measure, pids, transports, upon
+from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.graphs import Edge, Graph, complete, hypercube, line, mesh, ring, star
 from playground.protocol.graphs import tree, way, without
 from playground.protocol.model import TRUST
@@ -106,6 +107,14 @@ class Router(Role):
             self.broken |= links
             near = without(self.graph, self.broken)[self.pid]
             self.send(Broken(self.broken), to=near)
+
+    def __pane__(self) -> Pane:
+        return Pane(broken=as_list(self.broken, "-".join))
+
+
+label_as(Packet, "{body} · {sender} to {to} · hops {hops}")
+label_as(Broken, lambda m: str(as_list(m.links, "-".join)))
+label_as(Unreachable, "{to} · {body}")
 
 
 def setup(shape: Shape = "ring", n: int = 5) -> Nodes:

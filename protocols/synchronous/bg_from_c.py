@@ -22,6 +22,7 @@ from playground.protocol import consensus, layers, upon
 from playground.protocol.agreement import order
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.display import Pane
 from playground.protocol.roles import renamed
 from protocols.synchronous import ic_from_bg, om
 from protocols.synchronous.c_from_ic import processes
@@ -59,6 +60,9 @@ class General(Role):
     @upon(consensus.Decided, of="c")
     def decide(self, _: int, value: str) -> None:
         self.output(Decided(order(value)))
+
+    def __pane__(self) -> Pane:
+        return Pane(order=self.told, consensus="started" if self.c else "")
 
 
 class Commander(General, byzantine.Commander):

@@ -12,6 +12,7 @@ from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, byzan
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.display import Pane, layer_pane
 
 
 class General(Role):
@@ -22,6 +23,9 @@ class General(Role):
     def obey(self, values: Map[Pid, Value]) -> None:
         """What the others propose does not matter."""
         self.output(Decided(values[self.commander]))
+
+    def __pane__(self) -> Pane:
+        return Pane(**layer_pane(self, "ic").rows)
 
 
 class Commander(General, byzantine.Commander):

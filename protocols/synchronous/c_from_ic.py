@@ -18,6 +18,7 @@ from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, agree
 from playground.protocol.agreement import Learned
 from playground.protocol.byzantine import RETREAT, Value
 from playground.protocol.consensus import Decided, Propose
+from playground.protocol.display import Pane, layer_pane
 
 
 class Process(Role):
@@ -35,6 +36,9 @@ class Process(Role):
 
     def choose_from(self, values: list[Value]) -> Value:
         return next((v for v in get_args(Value) if 2 * values.count(v) > len(values)), RETREAT)
+
+    def __pane__(self) -> Pane:
+        return Pane(**layer_pane(self, "ic").rows)
 
 
 def setup(n: int = 4, m: int = 1, ic: Layers = Layers("synchronous/ic_from_bg")) -> Nodes:

@@ -29,6 +29,7 @@ from typing import Literal
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.display import Pane, as_list, label_as
 from playground.protocol.model import LOCK_STEP
 
 Rule = Literal["uniform", "nonuniform"]
@@ -94,6 +95,18 @@ class Process(Role):
         if r == self.r:
             self.W |= W
             self.heard |= {src}
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"process · round {self.r}",
+            W=self.W,
+            heard=as_list(self.heard),
+            before=as_list(self.before),
+            decision=self.decision,
+        )
+
+
+label_as(Vals, "round {r} · {W}")
 
 
 def setup(n: int = 3, f: int = 2, rule: Rule = "uniform") -> Nodes:

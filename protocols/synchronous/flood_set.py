@@ -20,6 +20,7 @@ Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import consensus, pids, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
+from playground.protocol.display import Pane, label_as
 from playground.protocol.model import LOCK_STEP
 
 
@@ -70,6 +71,13 @@ class Process(Role):
         if r == self.r:
             self.W |= W
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            round=f"{self.r} of {self.rounds()}" if self.r <= self.rounds() else "done",
+            W=self.W,
+            decision=self.decision,
+        )
+
 
 class Thrifty(Process):
     """Tells only what it has not told yet, and otherwise keeps silent."""
@@ -81,6 +89,12 @@ class Thrifty(Process):
         self.told = self.W
         if news:
             self.send(Vals(self.r, news), to=self.others())
+
+    def __pane__(self) -> Pane:
+        return super().__pane__().plus(sent=self.told)
+
+
+label_as(Vals, "round {r} · {W}")
 
 
 def setup(n: int = 3, f: int = 1, opt: bool = False) -> Nodes:

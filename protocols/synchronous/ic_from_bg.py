@@ -20,6 +20,7 @@ from playground.protocol import upon
 from playground.protocol.agreement import Learned, order
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.protocol.consensus import Propose
+from playground.protocol.display import Listing, Pane, as_list, tally
 from playground.protocol.roles import renamed
 
 
@@ -49,6 +50,17 @@ class General(agreement.Proposer):
         self.heard |= {leader: value}
         if len(self.heard) == len(self.part):
             self.output(Learned(self.heard))
+
+    def __pane__(self) -> Pane:
+        def leaders(order: Value) -> Listing:
+            return as_list(pid for pid, value in self.heard.items() if value == order)
+
+        return Pane(
+            proposal=self.proposal,
+            heard=tally(self.heard, len(self.part)),
+            ATTACK=leaders("ATTACK"),
+            RETREAT=leaders("RETREAT"),
+        )
 
 
 def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Nodes:

@@ -34,6 +34,7 @@ from typing import get_args
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Tick, Verdict
 from playground.protocol import byzantine, pids, showpiece, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
+from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell, Table, picture
 
 Path = tuple[Pid, ...]  # by whom an order came: from the commander to who tells it
@@ -117,6 +118,21 @@ class Lieutenant(byzantine.Lieutenant):
         """What more than half of them say; if there is no such value, RETREAT."""
         votes = [own, *others]
         return next((v for v in get_args(Value) if 2 * votes.count(v) > len(votes)), RETREAT)
+
+    def __pane__(self) -> Pane:
+        def sources(order: Value) -> Listing:
+            paths = sorted((path for path, value in self.heard.items() if value == order), key=len)
+            return as_list(">".join(path[1:] or path) for path in paths)
+
+        return Pane(
+            ATTACK=sources("ATTACK"),
+            RETREAT=sources("RETREAT"),
+            round=self.r,
+            decision=self.decision,
+        )
+
+
+label_as(Order, lambda m: f"{m.value} · via {'>'.join(m.path)}")
 
 
 def setup(n: int = 4, m: int = 1) -> Nodes:

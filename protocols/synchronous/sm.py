@@ -37,6 +37,7 @@ from typing import Literal, get_args
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Signed, System, Tagged, Tick
 from playground.protocol import Verdict, byzantine, pids, showpiece, signatures, upon
 from playground.protocol.byzantine import RETREAT, Command, Decided, Value
+from playground.protocol.display import Pane, as_list
 from playground.protocol.pictures import Cell, Table, grid, picture
 
 
@@ -125,6 +126,14 @@ class Lieutenant(byzantine.Lieutenant):
     def choice(self) -> Value:
         """The only value; if there is none, or more than one, RETREAT."""
         return next(iter(self.V)) if len(self.V) == 1 else RETREAT
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            V=self.V,
+            relays=as_list(opened(order)[0] for order in self.fresh),
+            round=self.r,
+            decision=self.decision,
+        )
 
 
 class TaggingCommander(Commander):

@@ -18,6 +18,7 @@ Source   Lynch, "Distributed Algorithms" (1996), chapters 2 and 25; Chase, "Dist
 from playground.protocol import Ask, Clash, Instant, Message, Model, Nodes, Output, Pid, Role
 from playground.protocol import System, Timer, Verdict, always, eventually, outputs, pids
 from playground.protocol import showpiece, upon
+from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.pictures import Cell, Table, grid, picture
 
@@ -73,6 +74,19 @@ class Process(Role):
         self.heard = frozenset(h for h in self.heard if h[0] > self.r)
         if self.r < self.rounds:
             self.begin()
+
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"process · round {self.r}",
+            heard=as_list(pid for r, pid in self.heard if r == self.r),
+            early=as_list(pid for r, pid in self.heard if r > self.r),
+            missed=as_log(f"{pid}@{r}" for r, pid in self.missed),
+            late=as_log(f"{pid}@{r}" for r, pid in self.late),
+        )
+
+
+label_as(Hello, "round {r}")
+label_as(Heard, "{who} · round {r}")
 
 
 def setup(n: int = 3, D: Instant = Instant(2), rho: Instant = Instant(0), rounds: int = 3) -> Nodes:

@@ -31,6 +31,7 @@ from playground.protocol import Tick, consensus, layer, stable, upon
 from playground.protocol.channels import Arrived, Transmit
 from playground.protocol.consensus import Propose, Value
 from playground.protocol.detector import Accuse, Clear
+from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.roles import stack
 
 Rule = Literal["all", "all_or_suspected", "n_minus_f"]
@@ -124,6 +125,13 @@ class Synchronizer(Role):
             if old >= r:
                 self.send(Parcel(old, out[src]), to=src)
 
+    def __pane__(self) -> Pane:
+        return Pane(
+            f"process · round {self.r}",
+            arrived=as_list(pid for r, pid in self.heard if r == self.r),
+            suspected=self.suspected,
+        )
+
 
 class Process(Role):
     """Runs a protocol for rounds, which notices nothing."""
@@ -161,6 +169,14 @@ class Process(Role):
         if self.proposal is not None:
             self.run(self.proposal)
         self.request("rounds", CatchUp())
+
+    def __pane__(self) -> Pane:
+        app = list(layer_pane(self, "app").rows.items())
+        return layer_pane(self, "rounds").plus(**dict(app[:3]))
+
+
+label_as(Parcel, lambda m: f"round {m.r} · {as_list(m.said)}")
+label_as(Again, "round {r}")
 
 
 def setup(

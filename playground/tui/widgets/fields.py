@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from textwrap import wrap
 
 from playground.text.elision import elide, fit_listing
-from playground.text.styled_text import Line, length, line, pad, width, wrap_value
+from playground.text.styled_text import Line, length, line, pad, visible, width, wrap_value
 from playground.views.node_rows import VariableRow
 
 MARGIN = 3
@@ -24,11 +25,13 @@ def headline_lines(rows: Sequence[VariableRow], columns: int, height: int, up: b
     lines: list[Line] = []
     for row, name in zip(shown, names, strict=True):
         value = _value(row, columns - MARGIN - width(name))
-        below = _value(row, columns - MARGIN) if spare and value != row.now else value
-        if below != value and (row.listing is None or not row.listing.keep_end or "…" in value):
-            lines += [_head(row, name), line(" " * MARGIN, (below, _tag(row, up)))]
-            spare -= 1
-            continue
+        if spare and not _is_sufficient(row, value):
+            below = _below(row, columns - MARGIN, spare)
+            if below != [value]:
+                lines.append(_head(row, name))
+                lines += [line(" " * MARGIN, (part, _tag(row, up))) for part in below]
+                spare -= len(below)
+                continue
         padded = pad(name, max(min(aligned, columns - MARGIN - width(value)), width(name)))
         cells = line(*_head(row, padded), (value, _tag(row, up)))
         with_old = cells + _old_value(row)
@@ -64,6 +67,22 @@ def full_lines(rows: Sequence[VariableRow], columns: int, up: bool) -> list[list
             lines[-1] += _old_value(row)
         found.append(lines)
     return found
+
+
+def _is_sufficient(row: VariableRow, value: str) -> bool:
+    """Whether the text shows the whole value or, of a log, at least its newest entry."""
+    if row.listing is None or not row.listing.items:
+        return value == row.now
+    if row.listing.keep_end:
+        return value.endswith(visible(row.listing.items[-1]) + row.listing.brackets[1:])
+    return width(value) >= width(row.now)
+
+
+def _below(row: VariableRow, columns: int, height: int) -> list[str]:
+    """The whole value wrapped at spaces, if that fits; otherwise one shortened line."""
+    lines = wrap(row.now, max(columns, 1), break_long_words=False, break_on_hyphens=False)
+    fits = len(lines) <= height and all(width(part) <= columns for part in lines)
+    return lines if fits else [_value(row, columns)]
 
 
 def _name(row: VariableRow, columns: int) -> str:

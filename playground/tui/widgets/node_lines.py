@@ -83,6 +83,8 @@ def _status(view: NodeView, columns: int) -> Cell:
     if bug or (view.corrupt and role not in map(str.lower, parts)):
         parts.append(bug or role)  # a traitor's role is its strategy
     options = [gap.join(parts[:n]) for n in range(len(parts), 0, -1) for gap in (SEPARATOR, " ")]
+    if not (view.status or view.corrupt):
+        options += role.split()[-1:]  # "reader" for "remembering reader"
     text = next((f" {option}" for option in options if width(option) < columns), "")
     if view.status_changed and view.moved:
         return text, "now"
@@ -110,13 +112,23 @@ def _bottom(view: NodeView, columns: int, tag: str, since: int | None, hidden: i
     outcome = [f" {text} " for text in (view.outcome, view.since) if text]
     free = columns - 4 - (width(view.cut) + 2 if view.cut else 0)
     right = next((text for text in outcome if width(text) <= free), "".join(outcome[-1:]))
-    right = elide(right.strip(), free - 2)
+    right = _outcome(right.strip(), free - 2)
     right = f" {right} " if right.strip("…") else ""
     room = columns - 4 - width(right)
     left = next((f" {text} " for text in told if len(text) + 2 <= room), "")
     rule = "─" * (columns - 4 - width(left) - width(right))
     remark = left, "bad" if view.cut else "dim" if tag == "frame" else tag
     return line(("╰─", tag), remark, (rule, tag), (right, "good"), ("─╯", tag))
+
+
+def _outcome(outcome: str, columns: int) -> str:
+    """Shorten "★ Delivered A · from p1".  If name and value do not both fit, the value stays."""
+    first = outcome.partition(SEPARATOR)[0]
+    if width(first) <= columns:
+        return outcome if width(outcome) <= columns else first
+    value = first.removeprefix("★ ").partition(" ")[2]
+    shortened = elide(f"★ {value}", columns)
+    return shortened if value and first[0] == "★" and shortened != "…" else elide(first, columns)
 
 
 def _body(view: NodeView, columns: int, rows: int, whole: bool) -> tuple[list[Line], int]:
@@ -163,18 +175,21 @@ def _beside(cells: Line, timers: Line, columns: int) -> Line:
 def _timer_lines(view: NodeView, columns: int, most: int) -> list[Line]:
     """Clock and timers in at most so many lines; where one is not enough for all, the clock is the
     first to give way: the title tells the time, too."""
-    parts = _timers(view)
+    parts = _timers(view, bars=True)
+    if any(length(part) > columns for part in parts):
+        parts = _timers(view, bars=False)
     if most == 1 and view.clock and view.timers and length(_joined(parts)) > columns:
         parts = parts[1:]
     return _packed(parts, columns, most)
 
 
-def _timers(view: NodeView) -> list[Line]:
+def _timers(view: NodeView, bars: bool) -> list[Line]:
     """The clock, each timer, and the queued inputs."""
     found: list[Line] = [line((view.clock, "dim"))] if view.clock else []
     for timer in view.timers:
         sign, tag = ("now", "now") if timer.new else ("warn", "")
-        found.append(line(("◷ ", sign), (timer.brief, tag)))
+        bar = f" {timer.bar}" if bars and timer.bar else ""
+        found.append(line(("◷ ", sign), (timer.brief, tag), (bar, "dim")))
     if view.queued:
         found.append(line(("then ", "dim"), view.queued))
     return found
