@@ -36,6 +36,9 @@ def notes_at(here: LecturePlace) -> LectureNotes:
         return LectureNotes(place.title, _plan(place), now, _next_part(place), place.began)
     script = _script(Path(here.script))
     now = _apart(*_present(script, here.step, place.part.notes if place else ""))
+    if here.detour:
+        warning = f"This run has diverged from the script. These notes are for step {here.step}."
+        now = _apart([line((warning, "warn"))], now)
     following = _apart(*_coming(script, here, place))
     step = f"step {here.step} of {len(script.step)}"
     if place is None:

@@ -13,12 +13,16 @@ from platformdirs import user_data_path
 HOURS = 4
 """A lecture that goes on after so long a break is another one."""
 
+MAX_DETOUR = 1000
+"""Steps off the script that are passed on to followers."""
+
 
 class LecturePlace(NamedTuple):
     """script  the file of what is played, "" for a page of a course
     step    of the script, counted from 1; 0 before it begins
     course  its file, and `part` of it, counted from 0; "" if there is none
     told    has the answer been shown?
+    detour  the commands that the lecturer has run since that step
     """
 
     script: str
@@ -26,6 +30,7 @@ class LecturePlace(NamedTuple):
     course: str = ""
     part: int = 0
     told: bool = False
+    detour: tuple[str, ...] = ()
 
 
 def file() -> Path:
@@ -52,6 +57,7 @@ def read() -> tuple[LecturePlace, float] | None:
     """Where it is, and when it began; None if there is none."""
     try:
         told = json.loads(file().read_text(encoding="utf-8"))
+        told["detour"] = tuple(told.get("detour", ()))
         return LecturePlace(*(told[name] for name in LecturePlace._fields)), float(told["began"])
-    except (OSError, ValueError, KeyError, TypeError):
+    except (OSError, ValueError, KeyError, TypeError, AttributeError):
         return None

@@ -129,7 +129,7 @@ class SideBySide:
         Raises BadInput."""
         if line is None and self.done == self.total:
             raise BadInput("that was the whole script")
-        written = self.comparison.step[self.done].do if line is None else [line]
+        written = self.comparison.step[self.done].do if line is None else line.split("\n")
         meant = {
             lane.name: [m for each in written for m in self._meant(lane, each)]
             for lane in self.lanes

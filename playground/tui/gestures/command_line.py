@@ -134,6 +134,9 @@ class CommandLine(Input):
             super().__init__()
             self.lines = lines
 
+    class Toggled(Message):
+        """The command line was opened or closed."""
+
     def __init__(self, find: Find, several: bool = False) -> None:
         """Does somebody hear of `several` lines?  Else the first of them is taken."""
         super().__init__(
@@ -141,6 +144,7 @@ class CommandLine(Input):
             placeholder="deliver m1 · drop Accept p1>a2 · ask p1 Propose value=A · undo 10",
             suggester=Possible(find),
             compact=True,
+            select_on_focus=False,
         )
         self._before: Widget | None = None
         self._history = typed()
@@ -155,6 +159,7 @@ class CommandLine(Input):
         self.screen.query_one(Completions).look("")
         self.screen.add_class("-typing")
         self.focus()
+        self.post_message(self.Toggled())
 
     def on_paste(self, event: events.Paste) -> None:
         lines = _lines(event.text)
@@ -178,6 +183,9 @@ class CommandLine(Input):
         self.screen.remove_class("-typing")
         if self._before is not None:
             self._before.focus()
+        else:
+            self.screen.set_focus(None)
+        self.post_message(self.Toggled())
 
     def fill(self, text: str) -> None:
         self.value = text

@@ -17,10 +17,11 @@ from playground.tui.lazy import later
 
 if TYPE_CHECKING:
     from playground.forms import suggest
-    from playground.tui.screens import play
+    from playground.tui.screens import play, presenter
 else:
     suggest = later("playground.forms.suggest")
     play = later("playground.tui.screens.play")
+    presenter = later("playground.tui.screens.presenter")
 
 SCREENS = {
     "Play": PLAY, "Lecture": LECTURE, "Compare": COMPARE, "CompareLecture": LECTURE,
@@ -38,6 +39,10 @@ class CommandProvider(Provider):
             if action.id != "app.command_palette":
                 name = f"{action.label} ({action.key})"
                 yield name, partial(screen.run_action, action.id), action.help
+        if isinstance(screen, presenter.Presenter):
+            for action in screen.BORROWED:
+                name = f"{action.label} ({action.key})"
+                yield name, partial(screen.picked, action.id), action.help
         if isinstance(screen, play.Play):
             for command, about in suggest.possible(screen.game.session):
                 yield visible(command), partial(screen.commands.act, command), visible(about)

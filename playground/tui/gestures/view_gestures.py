@@ -153,12 +153,7 @@ class ViewGestures(Part):
     def action_lecture(self) -> None:
         """Large, and with a presenter's keys; when that is left, everything is as it is there."""
         self.play.auto.pause()
-        lecturing = lecture.Lecture(self.play.game, self.play.story, self.play.since)
-
-        def left(_: None) -> None:
-            self.play.sync(lecturing.since)
-
-        self.play.app.push_screen(lecturing, left)
+        self.play.app.push_screen(lecture.Lecture(self.play))
 
     def action_help(self) -> None:
         self.play.dialogs.help()

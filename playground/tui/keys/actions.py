@@ -216,6 +216,8 @@ LECTURE: tuple[UserAction, ...] = (
     UserAction("view.blank", "blank", "full_stop,b", "blank", "Blank the screen; again to go on."),
     UserAction("view.picture", "picture", "M", "picture",
                "What you would draw, alone; again: all."),
+    UserAction("view.cluster_alone", "cluster", "W", "cluster",
+               "Fill the screen with the cluster view; again: all panes.", yields=True),
     UserAction("view.panes", "nodes", "tab", "panes", "Show the panes of the nodes, or hide them."),
     UserAction("view.letters", "large", "Z", "letters", "Large, or the terminal's own."),
     UserAction("view.copy", "copy", "Y", "copy", "Copy what is told to the clipboard."),
@@ -226,7 +228,8 @@ LECTURE: tuple[UserAction, ...] = (
     UserAction("view.nodes_right", "sideways(1)", "ctrl+right,shift+right", "nodes right",
                "The same."),
     UserAction("view.notes", "notes", "H", "notes", "Notes for the lecturer."),
-    UserAction("run.auto", "auto", "r", "auto", "Go on automatically; again to stop."),
+    UserAction("run.auto", "auto", "r", "auto",
+               "Go on automatically, or run off the script; again to stop."),
     UserAction("run.faster", "pace(1)", "plus", "faster", "Go on sooner."),
     UserAction("run.slower", "pace(-1)", "minus", "slower", "Wait longer."),
     *(

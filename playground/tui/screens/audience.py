@@ -1,6 +1,6 @@
 """A lecture as its audience sees it, on other terminals or in browsers.
 
-It follows the script of the lecturer, step by step.  Nothing can be done here.
+It follows the lecturer step by step, also off the script.  Nothing can be done here.
 """
 
 from __future__ import annotations
@@ -19,9 +19,9 @@ from playground.scripts.playback import Playback
 from playground.side_by_side.compare import SideBySide
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, visible
-from playground.tui.screens.compare_lecture import CompareLecture
+from playground.tui.screens.compare_lecture import ComparisonView
 from playground.tui.screens.course import Page
-from playground.tui.screens.lecture import Lecture
+from playground.tui.screens.lecture_view import LectureView
 from playground.tui.session.lane_story import LaneStory
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
@@ -46,10 +46,10 @@ class Watching:
         event.prevent_default()
 
 
-class WatchedLecture(Watching, Lecture): ...
+class WatchedLecture(Watching, LectureView): ...
 
 
-class WatchedComparison(Watching, CompareLecture): ...
+class WatchedComparison(Watching, ComparisonView): ...
 
 
 class WatchedPage(Watching, Page): ...
@@ -95,12 +95,16 @@ def _watched(here: LecturePlace) -> Screen[None]:
         lanes = SideBySide(path)
         while lanes.done < min(here.step, lanes.total):
             lanes.next()
+        for command in here.detour:  # "" stands for a step of the script
+            lanes.finish(lanes.begin(command or None))
         asked = story = LaneStory(lanes)
-        watched: Screen[None] = WatchedComparison(lanes, story, None, None)
+        watched: Screen[None] = WatchedComparison(lanes, story, None)
     else:
         playback = Playback(scenario.load(path))
         for _ in playback.play(here.step):
             pass
+        for command in here.detour:
+            playback.session.say(command)
         game = OpenSession(playback.session, playback, Journal(Path()))
         asked = script = ScriptStory(game)
         watched = WatchedLecture(game, script, playback.began)

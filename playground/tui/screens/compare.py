@@ -228,7 +228,7 @@ class Compare(QuizScreen):
 
     # ---- what the user does
 
-    def _advance(self, line: str | None = None) -> str | None:
+    def advance(self, line: str | None = None) -> str | None:
         """The next step of the script, or this line in all lanes; returns what is wrong with it."""
         try:
             turning = self.side_by_side.begin(line)
@@ -274,14 +274,14 @@ class Compare(QuizScreen):
         if typed.strip() == "undo":
             self.action_back()
             return None
-        verb = typed.split()[0]
-        if verb in FOR_ONE:
+        verbs = (each.split()[0] for each in typed.split("\n") if each.strip())
+        if verb := next((each for each in verbs if each in FOR_ONE), ""):
             key = key_of("open", COMPARE)
             return f"{verb} is for a single lane: {key} opens the one that is chosen"
-        return self._advance(typed)
+        return self.advance(typed)
 
     def _act(self, line: str | None = None) -> None:
-        if wrong := self._advance(line):
+        if wrong := self.advance(line):
             self._warn(wrong)
 
     def _warn(self, sentence: str) -> None:
@@ -357,7 +357,7 @@ class Compare(QuizScreen):
 
     def action_lecture(self) -> None:
         """For an audience; when that is left, everything is as it is there."""
-        lecturing = compare_lecture.CompareLecture(self.side_by_side, self.story, self.place, self)
+        lecturing = compare_lecture.CompareLecture(self)
         self.app.push_screen(lecturing, lambda _: self.sync())
 
     def action_command(self) -> None:

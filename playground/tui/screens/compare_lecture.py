@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from pathlib import PurePath
-from typing import TYPE_CHECKING, ClassVar
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 from textual.app import ComposeResult
 
 from playground.catalog.course import CoursePlace
 from playground.side_by_side.compare import SideBySide
+from playground.side_by_side.lane_traffic import traffic
 from playground.side_by_side.verdict_table import VerdictTable, verdict_table
+from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE, key_of
-from playground.tui.screens.presenter import Presenter
+from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES
+from playground.tui.screens.presenter import Presenter, follow
 from playground.tui.session.lane_story import LaneStory
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.prose import Prose
-from playground.views.pictures import Drawings, drawings
+from playground.views.pictures import Drawings, drawings, stacked
 
 if TYPE_CHECKING:
     from playground.tui.screens.compare import Compare
@@ -29,25 +32,24 @@ LEAST = 3
 """Rows of the board for each line of the table, at least."""
 
 
-class CompareLecture(Presenter):
-    CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
+class ComparisonView(Presenter):
+    """Shows a comparison and never changes it."""
+
     story: LaneStory
 
     def __init__(
-        self, side_by_side: SideBySide, story: LaneStory, place: CoursePlace | None,
-        compare: Compare | None,
-    ) -> None:  # fmt: skip
-        """`advance` takes the next step of the script, and returns what is wrong with it."""
+        self, side_by_side: SideBySide, story: LaneStory, place: CoursePlace | None
+    ) -> None:
         super().__init__(place)
         self.side_by_side = side_by_side
         self.story = story
         self.hues = story.hues
-        self._advance = compare._advance if compare else lambda: None
         self._pictured: bool | None = None  # None until the lecturer says so
 
     def compose(self) -> ComposeResult:
         yield Heading()
         yield Board()
+        yield Board("traffic")
         yield Narration()
         yield Prose(id="notes-pane", title="notes")
         yield Prose(id="too-small")
@@ -62,30 +64,53 @@ class CompareLecture(Presenter):
 
     def say(self) -> None:
         lanes = self.side_by_side
-        self.lead(lanes.path, lanes.done)
         noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
         place = f"{lanes.done} of {lanes.total}"
         self._fit(self.head(lanes.comparison.title, place, noted))
 
     def _fit(self, rest: int) -> None:
-        """Half of these rows is for the narration, more if it needs that, and the rest for the
-        table."""
-        columns, rows = self.app.size
+        """Share these rows. Large letters get only those that the lanes do not need."""
+        columns = self.app.size.width
         table = verdict_table(self.side_by_side)
         least = min(LEAST * (len(table.rows) + 1), rest // 2)
-        narration = self.query_one(Narration)
-        told = self.asking(self.story.told())
-        script = self.side_by_side.comparison
-        if not self.side_by_side.done and any(step.ask for step in script.step):
-            told = self.title_page(script.title)
-        needed = narration.tell(told, (columns, rows), rest // 2, self._large)
-        said = min(needed, rest - least)
-        take(narration, said)
-        board, room = self.query_one(Board), (columns, rest - said)
+        needed = LEAST + len(table.rows)
+        if self._shows_pictures(table):
+            each = (columns - 2) // len(self.side_by_side.sessions) - 2
+            needed = 2 + max(len(stacked(lane, each)) for lane in self._pictures().values())
+        said = min(self._narrate(min(rest * 2 // 5, rest - needed)), rest - least)
+        take(self.query_one(Narration), said)
+        rest -= said
+        acting = (self.typing or self.story.left is not None) and not self.has_class("-small")
+        listed = max(min(rest // 2, rest - needed), rest // 3) if acting else 0
+        self._list_messages(listed)
+        board, room = self.query_one("#board", Board), (columns, rest - listed)
         if self._shows_pictures(table):
             board.draw(self._pictures(), room, self.hues)
         else:
             board.tell([*self.side_by_side.sessions], table, room)
+
+    def _narrate(self, most: int) -> int:
+        """Show the narration, in large letters if they fit in `most` rows; return its height."""
+        narration, script = self.query_one(Narration), self.side_by_side.comparison
+        if self.story.withheld:
+            narration.report(self.story.told(), self.app.size.width)
+            return narration.count()
+        told = self.asking(self.story.told())
+        if not self.side_by_side.done and any(step.ask for step in script.step):
+            told = self.title_page(script.title)
+        return narration.tell(told, self.app.size, most, self._large and not self.typing)
+
+    def _list_messages(self, rows: int) -> None:
+        pane, lanes = self.query_one("#traffic", Board), self.side_by_side
+        pane.display = rows > 0
+        if rows > 0:
+            refused = lanes.turns[-1].refused if lanes.turns else {}
+            listed = {
+                name: traffic(session, refused.get(name, ()), rows - 1)
+                for name, session in lanes.sessions.items()
+            }
+            pane.list_messages(listed, self.app.size.width)
+            take(pane, rows)
 
     def _shows_pictures(self, table: VerdictTable) -> bool:
         """Verdicts that are all alike do not show how the lanes differ."""
@@ -101,6 +126,45 @@ class CompareLecture(Presenter):
             name: drawings(run, run.history.at(turns[-1].before[name] if turns else 0), run.state)
             for name, run in self.side_by_side.sessions.items()
         }
+
+
+class CompareLecture(ComparisonView):
+    """The compare screen below it carries out its actions."""
+
+    BORROWED = IN_COMPARISON
+
+    def __init__(self, compare: Compare) -> None:
+        super().__init__(compare.side_by_side, compare.story, compare.place)
+        self._compare = compare
+
+    def compose(self) -> ComposeResult:
+        yield from super().compose()
+        yield from self.command_rows()
+
+    def say(self) -> None:
+        super().say()
+        lanes, left = self.side_by_side, self.story.left
+        done = lanes.done if left is None else left
+        detour = ["" if turn.complete else turn.heading for turn in lanes.turns[done:]]
+        follow(self.place, lanes.path, done, self.story.answered, detour)
+
+    def possible(self, start: str) -> Iterator[str]:
+        return self._compare.possible(start)
+
+    def execute(self, typed: str) -> str | None:
+        wrong = self._compare.execute(typed)
+        self.say()
+        return wrong
+
+    async def borrow(self, action: str) -> None:
+        if action in TYPED_FOR_LANES:
+            self.action_command()
+            self.query_one(CommandLine).fill(TYPED_FOR_LANES[action])
+        elif action == "return":
+            self._compare.action_return()
+            self.say()
+        elif wrong := self.execute("undo" if action == "undo_all" else action):
+            self.warn(wrong)
 
     def action_picture(self) -> None:
         """The pictures of all lanes, or their verdicts again."""
@@ -118,7 +182,7 @@ class CompareLecture(Presenter):
             self.say()
             self._wait_again()
         elif self.ahead:
-            if wrong := self._advance():
+            if wrong := self._compare.advance():
                 self._stop()
                 self.warn(wrong)
             self.say()

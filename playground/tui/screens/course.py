@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
-from textual import on
+from textual import events, on
 from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.message import Message
@@ -14,8 +14,10 @@ from textual.screen import Screen
 from playground.catalog.course import CoursePlace
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, pad, visible
-from playground.tui.keys.actions import COURSE, bindings
+from playground.tui.keys.actions import COURSE, PLAY, bindings
+from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import later
+from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
 from playground.tui.widgets.ground import Ground, take
 from playground.tui.widgets.lines import CursorLines, Lines
@@ -140,19 +142,30 @@ class Contents(CourseScreen):
             self.action_forward()
 
 
-class Page(CourseScreen):
+class Page(CourseScreen, CommandScreen):
     """Something to read, in letters as large as there is room for."""
+
+    CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss", "play.tcss", "lecture.tcss"]
 
     def compose(self) -> ComposeResult:
         yield TwoEnds(id="title")
         with Ground(id="page"):
             yield Narration()
+        yield from self.command_rows()
         yield KeyBar(COURSE)
 
     def on_mount(self) -> None:
         place, parts = self.place, len(self.place.file.course.part)
         self.entitle(f"{place.number + 1} of {parts} · {place.began}′ · {place.part.minutes} min")
         self.lead()
+
+    async def on_key(self, event: events.Key) -> None:
+        """Open a command line, so that the letters of a command do not act as keys."""
+        if action_for(event.key, (*COURSE, *PLAY)) == "command" and not self.typing:
+            await self.run_action("command")
+
+    def execute(self, typed: str) -> str:
+        return "this page has no run to act on; esc closes the command line"
 
     def lead(self) -> None:
         """Those who follow on other terminals come along."""

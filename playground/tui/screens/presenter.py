@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from pathlib import Path
+from collections.abc import Sequence
+from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events, on
@@ -14,8 +15,10 @@ from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, prose, visible, wrap
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
-from playground.tui.keys.actions import LECTURE, bindings
+from playground.tui.keys.actions import LECTURE, UserAction, bindings
+from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import later
+from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.session.pacing import Pacing
 from playground.tui.session.questions import Questions
 from playground.tui.widgets.bars import Buttons
@@ -32,26 +35,37 @@ else:
 
 SMALL = (60, 16)
 
+COMMAND_ROWS = 2
+
 NOTES, FRAME = 8, 4
 """Rows that notes may have, and columns of the frame around them."""
 
 
 def follow(
-    place: CoursePlace | None, script: Path | None, done: int = 0, answered: bool = False
+    place: CoursePlace | None,
+    script: Path | None,
+    done: int = 0,
+    answered: bool = False,
+    detour: Sequence[str] = (),
 ) -> None:
     """Let those on other terminals follow: to a step of a script, or to a page of a course."""
     if script is not None or place is not None:
         course = str(place.file.path.resolve()) if place is not None else ""
         part = place.number if place is not None else 0
         told = str(script.resolve()) if script is not None else ""
-        lecture_place.tell(lecture_place.LecturePlace(told, done, course, part, answered))
+        lecture_place.tell(
+            lecture_place.LecturePlace(told, done, course, part, answered, tuple(detour))
+        )
 
 
-class Presenter(Pacing):
+class Presenter(Pacing, CommandScreen):
     """A screen for an audience."""
 
+    CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(LECTURE)]
+    BORROWED: ClassVar[Sequence[UserAction]] = ()
+    """The actions of the play screen that work here."""
     story: Questions
 
     def __init__(self, place: CoursePlace | None) -> None:
@@ -68,13 +82,15 @@ class Presenter(Pacing):
         self.query_one("#too-small", Prose).say([line(sentence)])
         self.say()
 
-    def lead(self, script: Path | None, done: int) -> None:
-        """Those who follow come along, to where so many steps of this script are done."""
-        follow(self.place, script, done, self.story.answered)
+    @property
+    def running(self) -> str:
+        """The speed of the protocol, while it runs by itself."""
+        return ""
 
     def head(self, title: str, place: str, noted: str) -> int:
         """Heading and notes; returns how many rows are left for the rest."""
-        self.query_one(Heading).announce(visible(title), place, "▶ by itself" if self._auto else "")
+        remark = self.running or ("▶ by itself" if self._auto else "")
+        self.query_one(Heading).announce(visible(title), place, remark)
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
         notes, pane = paragraphs(noted) or [line("no notes")], self.query_one("#notes-pane", Prose)
@@ -83,7 +99,7 @@ class Presenter(Pacing):
         needed = sum(len(wrap(each, columns - FRAME)) for each in notes) + 2
         taken = min(needed, NOTES) if self._notes else 0
         take(pane, taken)
-        return rows - 1 - taken
+        return rows - 1 - taken - COMMAND_ROWS * self.typing
 
     def title_page(self, title: str) -> NarrationText:
         """How a script with questions begins, as its lesson would give the answers away."""
@@ -110,6 +126,43 @@ class Presenter(Pacing):
         return lines
 
     # ---- what the presenter does
+
+    def borrowed_action(self, key: str) -> str:
+        """Return the play screen's action for a key that the lecture does not use itself."""
+        return "" if action_for(key, LECTURE) else action_for(key, self.BORROWED)
+
+    async def borrow(self, action: str) -> None:
+        """Run one of the BORROWED actions."""
+        raise NotImplementedError
+
+    async def on_key(self, event: events.Key) -> None:
+        if not self.typing and (action := self.borrowed_action(event.key)):
+            event.stop()
+            await self._run(action)
+
+    async def _run(self, action: str) -> None:
+        """Run an action of the lecture, or a borrowed one."""
+        if all(each.id != action for each in self.BORROWED):
+            await self.run_action(action)
+            return
+        self._stop()
+        if action == "command":
+            self.remove_class("-blank")
+            self.action_command()
+        elif self.has_class("-blank"):
+            self.action_blank()
+        else:
+            await self.borrow(action)
+
+    def on_command_line_toggled(self) -> None:
+        self._stop()
+        if self.typing and self.has_class("-blank"):  # text was pasted
+            self.action_blank()
+            self.query_one("#command").focus()
+        self.say()
+
+    def action_cluster(self) -> None:
+        self.tell("the cluster view shows one run; open a lane to see it")
 
     def action_picture(self) -> None:
         self.tell("there is no picture here")
@@ -148,9 +201,6 @@ class Presenter(Pacing):
         screen = form_screen.FormScreen(lambda _: form, counted, {})
         self.app.push_screen(screen)
 
-    def warn(self, sentence: str) -> None:
-        self.notify(visible(sentence, keep="\n"), severity="warning", markup=False)
-
     def tell(self, sentence: str) -> None:
         self.notify(sentence, markup=False)
 
@@ -166,6 +216,8 @@ class Presenter(Pacing):
     def on_click(self, event: events.Click) -> None:
         """As a presenter's mouse does: on, and back by the other button.  A click on a choice is a
         vote, and one on the heading offers everything else."""
+        if self.typing or (event.widget is not None and event.widget.id in ("queue", "keys")):
+            return
         narration = self.query_one(Narration)
         x, y = event.screen_x - narration.region.x, event.screen_y - narration.region.y
         number = narration.choice_at(x, y) if event.widget is narration and self.story.open else 0
@@ -182,7 +234,7 @@ class Presenter(Pacing):
 
     @on(Buttons.Pressed)
     async def _pressed(self, event: Buttons.Pressed) -> None:
-        await self.run_action(event.action)
+        await self._run(event.action)
 
     def action_blank(self) -> None:
         """Nothing but the background, till the next key."""
@@ -193,12 +245,12 @@ class Presenter(Pacing):
         self.say()
 
     def action_help(self) -> None:
-        self.app.push_screen(HelpScreen(help_page(LECTURE)), self.picked)
+        self.app.push_screen(HelpScreen(help_page((*LECTURE, *self.BORROWED))), self.picked)
 
     def picked(self, value: str | None) -> None:
         """An action."""
         if value:
-            self.call_later(self.run_action, value)
+            self.call_later(self._run, value)
 
     def action_leave(self) -> None:
         self._stop()

@@ -38,7 +38,7 @@ class LaneStory(Questions):
         lanes = self._lanes
         turn = lanes.turns[-1]
         commands = lanes.comparison.step[lanes.done - 1].do if turn.complete else []
-        done = " · ".join(commands) or turn.heading
+        done = " · ".join(commands) or turn.heading.replace("\n", " · ")
         return line(("in all lanes: ", "dim"), (visible(done), "code"))
 
     def told(self) -> list[Line]:

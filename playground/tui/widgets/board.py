@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from itertools import zip_longest
 
 from playground.side_by_side.verdict_table import VerdictTable
+from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip_line, length, line, visible, width, wrap
 from playground.tui.widgets.large import LARGE, large
 from playground.tui.widgets.lines import Lines
@@ -17,8 +18,8 @@ from playground.views.pictures import Drawings
 class Board(Lines, can_focus=False):
     """Verdicts in a column for each lane."""
 
-    def __init__(self) -> None:
-        super().__init__(id="board")
+    def __init__(self, id: str = "board") -> None:
+        super().__init__(id=id)
 
     def tell(self, lanes: Sequence[str], table: VerdictTable, room: tuple[int, int]) -> None:
         """Show this in so many columns and rows."""
@@ -39,6 +40,13 @@ class Board(Lines, can_focus=False):
                 return
         small = [[_row(line((name, "strong")), cells, label, each)] for name, cells in full]
         self.show(_spread([head, *small], rows))
+
+    def list_messages(self, lanes: Mapping[str, Sequence[Line]], columns: int) -> None:
+        """Show a column of lines below the name of each lane."""
+        each = (columns - 2) // len(lanes)
+        named = ([line((visible(name), "strong")), *lines] for name, lines in lanes.items())
+        rows = zip_longest(*named, fillvalue=())
+        self.show([_row((), [elide_line(c, each - 1) for c in row], 2, each) for row in rows])
 
     def draw(self, lanes: Mapping[str, Drawings], room: tuple[int, int], hues: Hues) -> None:
         """Show the pictures of the lanes instead, each below its name."""

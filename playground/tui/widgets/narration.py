@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
-from playground.text.styled_text import line, plain
+from playground.text.elision import elide_line
+from playground.text.styled_text import Line, line, plain
 from playground.tui.widgets.bars import Title
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration_layout import NarrationText, arranged
@@ -36,6 +37,12 @@ class Narration(Lines, can_focus=False):
         found, self._choices = arranged(told, columns, most, letters)
         self.show(found)
         return len(found)
+
+    def report(self, status: Sequence[Line], columns: int) -> None:
+        """Show one row for each line, so that the panes stay put while a protocol runs."""
+        self._told, self._choices = NarrationText(status), ()
+        bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
+        self.show([elide_line(each, columns) for each in bold])
 
     def choice_at(self, x: int, y: int) -> int:
         """The number of the choice that is drawn there, counted from 1; 0 for none."""

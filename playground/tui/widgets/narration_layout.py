@@ -53,11 +53,17 @@ def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Blo
     settings = setter.questions(told) if told.choices else setter.statements(told.paragraphs)
     for blocks in settings if enlarge else ():
         drawn = [block for block in blocks if block is not None]
-        if len(drawn) == len(blocks) and len((whole := _spaced(drawn)).lines) <= most:
-            return whole
-    setter = _Setter(columns, max((columns - MEASURE) // 2, 2), MEASURE)
+        for whole in (_spaced(drawn), _stacked(drawn)) if len(drawn) == len(blocks) else ():
+            if len(whole.lines) <= most:
+                return whole
+    roomy = _spaced(_plain(told, columns, MEASURE))
+    return roomy if len(roomy.lines) <= most else _stacked(_plain(told, columns, WIDE_MEASURE))
+
+
+def _plain(told: NarrationText, columns: int, measure: int) -> list[Block]:
+    setter = _Setter(columns, max((columns - measure) // 2, 2), measure)
     asked = [_stacked([setter.small(told.asked), setter.listed(told.choices)])]
-    return _spaced([*map(setter.small, told.paragraphs), *(asked if told.choices else ())])
+    return [*map(setter.small, told.paragraphs), *(asked if told.choices else ())]
 
 
 class _Setter(NamedTuple):

@@ -1,0 +1,34 @@
+"""The actions of the play screen that also work in a lecture, with the same keys.
+
+They are not bindings of the lecture: a config file may have given one of their keys to a lecture
+action, which then takes precedence.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.tui.keys.actions import PLAY, UserAction
+
+TYPED_FOR_LANES = {
+    "drop": "drop ", "duplicate": "duplicate ", "hold": "hold ", "edit": "edit ",
+    "forge": "forge ", "replay": "replay ", "ask": "ask ", "fire": "fire ", "crash": "crash ",
+    "recover": "recover ", "corrupt": "corrupt ", "cut": "cut ", "heal": "heal",
+    "advance": "advance ",
+}  # fmt: skip
+"""The lanes of a comparison have different nodes and messages, so these actions begin a command
+for all lanes instead of opening a form."""
+
+ON_MESSAGE = frozenset({"deliver", "drop", "duplicate", "hold", "edit", "mark", "mark_all", "fold"})
+"""Actions on the highlighted or marked messages."""
+
+_SHARED = {*TYPED_FOR_LANES, "command", "return", "undo", "undo_all", "step", "tick", "finish"}
+_ONE_RUN = {"redo", "goto", "history", "until", "random", "clock", "search", "show", "save"}
+
+IN_COMPARISON = tuple(action for action in PLAY if action.id in _SHARED)
+IN_LECTURE = tuple(action for action in PLAY if action.id in _SHARED | _ONE_RUN | ON_MESSAGE)
+
+
+def action_for(key: str, actions: Iterable[UserAction]) -> str:
+    """Return the id of the action that has this key, or ""."""
+    return next((action.id for action in actions if key in action.pressed.split(",")), "")

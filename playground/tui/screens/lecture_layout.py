@@ -1,0 +1,153 @@
+"""How the panes of a lecture share the screen. Large letters get only rows that are left over."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from textual.screen import Screen
+
+from playground.text.styled_text import Line, length, line, wrap
+from playground.tui.widgets.ground import take
+from playground.tui.widgets.lines import FRAME, Lines
+from playground.tui.widgets.narration import LARGE, Narration
+from playground.tui.widgets.narration_layout import NarrationText
+from playground.tui.widgets.nodes import Nodes
+from playground.tui.widgets.poster import poster
+from playground.tui.widgets.queue import Queue
+from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.canvas import Lanes
+from playground.views.hues import Hues
+from playground.views.pictures import Drawings, stacked
+from playground.views.view import fates
+
+EVENTS, MIN_EVENTS = 8, 4
+"""Rows that the diagram and the queue should have, and the fewest that show a line of them."""
+
+CLUSTER, FULL_CLUSTER = 9, 19
+"""Rows that the cluster view needs beside other panes, and the most that it gets."""
+
+QUEUE_COLUMNS = 58
+
+Alone = Literal["", "picture", "cluster"]
+
+
+class LectureLayout:
+    def __init__(self, screen: Screen[None], hues: Hues) -> None:
+        self._screen = screen
+        self._hues = hues
+        self.drawings: Drawings = ()
+        self.alone: Alone = ""
+        """The pane that fills the screen above the narration."""
+        self.with_nodes: bool | None = None  # None until the lecturer chooses
+
+    def narrated(self, rest: int, told: NarrationText, large: bool, queue: bool) -> None:
+        """Share `rest` rows while the script narrates."""
+        narration, size = self._screen.query_one(Narration), self._screen.app.size
+        # The panes are sized for plain letters, so that large ones take nothing from them.
+        plain = narration.tell(told, size, 0, False)
+        rest_of_panes = rest - min(plain, rest // 2 if queue else rest * 2 // 3)
+        if self.alone:
+            most = rest // 4 if queue else rest * 2 // 5
+            said = min(narration.tell(told, size, most, large), max(most, rest - rest_of_panes))
+            self._fill(rest - said, queue)
+        else:
+            rest -= self._state(rest_of_panes - min(EVENTS, rest_of_panes * 2 // 5))
+            said = narration.tell(told, size, min(rest - EVENTS, size.height * 2 // 5), large)
+            if rest - said < MIN_EVENTS:
+                said = rest - MIN_EVENTS if queue else rest
+            self._give("cluster", 0)
+            self._events(rest - said, queue)
+        self._give("narration", said)
+
+    def free(self, rest: int, status: list[Line], cluster_first: bool) -> None:
+        """Share `rest` rows off the script. `cluster_first` if it says more than the picture."""
+        self._screen.query_one(Narration).report(status, self._screen.app.size.width)
+        self._give("narration", len(status))
+        rest -= len(status)
+        if self.alone:
+            self._fill(rest, queue=True)
+            return
+        room = rest - min(EVENTS, rest * 2 // 5)
+        if cluster_first:
+            self._give("poster", 0)
+            wanted = self._roomy if self.with_nodes is None else self.with_nodes
+            used = self._nodes((room - CLUSTER if self._roomy else room) if wanted else 0)
+        else:
+            used = self._state(room)
+        cluster = min(room - used, FULL_CLUSTER) if room - used >= CLUSTER or not used else 0
+        self._give("cluster", cluster)
+        self._events(rest - used - cluster, queue=True)
+
+    def hide(self) -> None:
+        for pane in ("poster", "cluster", "nodes", "events", "narration"):
+            self._give(pane, 0)
+
+    @property
+    def _roomy(self) -> bool:
+        return self._screen.app.size.height >= LARGE[1]
+
+    def _give(self, id: str, rows: int) -> int:
+        pane = self._screen.query_one(f"#{id}")
+        pane.display = rows > 0
+        if rows > 0:
+            take(pane, rows)
+        return max(rows, 0)
+
+    def _fill(self, rows: int, queue: bool) -> None:
+        """Give these rows to the pane that is alone, and a few to the queue if it is in use."""
+        events = max(min(EVENTS, rows // 3), MIN_EVENTS) if queue else 0
+        self._events(events, queue)
+        self._give("nodes", 0)
+        self._give("cluster", rows - events if self.alone == "cluster" else 0)
+        self._picture(rows - events if self.alone == "picture" else 0, with_fates=True)
+
+    def _state(self, room: int) -> int:
+        """Show the picture and the nodes in at most `room` rows; return how many they take."""
+        height = self._screen.app.size.height
+        if not self._nodes_wanted:
+            return self._nodes(0) + self._picture(min(room, height * 2 // 5), with_fates=True)
+        picture = self._picture(min(room // 2, height // 4) if self._roomy else 0, with_fates=False)
+        return picture + self._nodes(min(room - picture, height * 2 // 5))
+
+    @property
+    def _nodes_wanted(self) -> bool:
+        """Panes that are empty, or have to leave out much, say less than the picture."""
+        if self.with_nodes is not None:
+            return self.with_nodes
+        columns, rows = self._screen.app.size
+        nodes = self._screen.query_one(Nodes)
+        filled = any(pane.view.rows for pane in nodes.panes)
+        return not self.drawings or (filled and nodes.wants(columns) <= rows * 2 // 5)
+
+    def _nodes(self, most: int) -> int:
+        nodes, columns = self._screen.query_one(Nodes), self._screen.app.size.width
+        return self._give("nodes", min(nodes.fit(columns, most), most) if most > 0 else 0)
+
+    def _picture(self, most: int, with_fates: bool) -> int:
+        if most <= 0 or not self.drawings:
+            return self._give("poster", 0)
+        columns = self._screen.app.size.width
+        below = self._fates(columns)[: most // 3] if with_fates else []
+        rows = most - len(below)
+        if not self.alone:
+            rows = min(rows, len(stacked(self.drawings, columns)))
+        lines = [*poster(self.drawings, columns, rows, self._hues), *below]
+        taken = most if self.alone else min(len(lines), most)
+        self._screen.query_one("#poster", Lines).show([*[()] * ((taken - len(lines)) // 2), *lines])
+        return self._give("poster", taken)
+
+    def _fates(self, columns: int) -> list[Line]:
+        """In place of the node panes: which nodes have crashed, are Byzantine, or have decided."""
+        views = [pane.view for pane in self._screen.query_one(Nodes).panes]
+        lines = wrap(fates(views), columns - 2)[:2]
+        return [line(" " * ((columns - length(each)) // 2), *each) for each in lines]
+
+    def _events(self, rows: int, queue: bool) -> None:
+        """The diagram stays beside the queue if all its lanes fit in half of the screen."""
+        screen = self._screen
+        self._give("events", rows)
+        half = screen.app.size.width // 2
+        lanes = Lanes.fit([pane.view.pid for pane in screen.query_one(Nodes).panes], half - FRAME)
+        beside = half >= QUEUE_COLUMNS and lanes.left + lanes.columns <= half - FRAME
+        screen.query_one(Queue).display = queue
+        screen.query_one(SpaceTime).display = beside or not queue

@@ -1,0 +1,147 @@
+"""What the audience of a lecture sees: the protocol's state, its messages, and the narration."""
+
+from __future__ import annotations
+
+from textual.app import ComposeResult
+
+from playground.session.verdicts import Word
+from playground.text.styled_text import Line, line, visible
+from playground.tui.screens.lecture_layout import LectureLayout
+from playground.tui.screens.presenter import Presenter
+from playground.tui.session.judging import Judge
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.story import ScriptStory
+from playground.tui.widgets.bars import PropertyBar
+from playground.tui.widgets.cluster import ClusterPane
+from playground.tui.widgets.ground import Ground
+from playground.tui.widgets.lines import Lines
+from playground.tui.widgets.narration import Heading, Narration
+from playground.tui.widgets.narration_layout import NarrationText
+from playground.tui.widgets.nodes import Nodes
+from playground.tui.widgets.prose import Prose
+from playground.tui.widgets.queue import Queue
+from playground.tui.widgets.spacetime import SpaceTime
+from playground.views.pictures import drawings
+from playground.views.view import NodeViews, happened, node_view, property_rows, quick_words
+
+
+class LectureView(Presenter):
+    """Shows a session and never changes it."""
+
+    story: ScriptStory
+
+    def __init__(self, game: OpenSession, story: ScriptStory, since: int) -> None:
+        """Changes since the step `since` are marked at first."""
+        super().__init__(game.place)
+        self.game = game
+        self.hues = game.hues
+        self.judge = Judge(self, game, self.show_words)
+        self.story = story
+        self.since = since
+        self.panes = LectureLayout(self, game.hues)
+        self.selecting = False
+        """Whether the lecturer has asked for the queue."""
+        self._views = NodeViews()
+
+    def compose(self) -> ComposeResult:
+        session = self.game.session
+        yield Heading()
+        yield Lines(id="poster")
+        yield ClusterPane()
+        yield Nodes([node_view(pid, None, session.state) for pid in session.world.rules.pids])
+        with Ground(id="events"):
+            yield Queue(session.state)
+            yield SpaceTime(session)
+        yield Narration()
+        yield Prose(id="notes-pane", title="notes")
+        yield PropertyBar()
+        yield Prose(id="too-small")
+
+    def on_mount(self) -> None:
+        for pane in self.query("Nodes, Lines"):
+            pane.can_focus = False  # so that all keys are the presenter's
+        self.sync(self.since)
+
+    @property
+    def has_script(self) -> bool:
+        return self.game.playback is not None and self.game.playback.total > 0
+
+    @property
+    def unnarrated(self) -> bool:
+        """Whether neither a script nor a search result describes the current state."""
+        return self.story.walked is None and (not self.has_script or bool(self.story.withheld))
+
+    @property
+    def shows_queue(self) -> bool:
+        return self.selecting or self.typing or self.story.passed or self.unnarrated
+
+    def sync(self, since: int, until: int | None = None) -> None:
+        """Show the present, or the state after step `until`, and mark changes after `since`."""
+        session = self.game.session
+        state = session.state if until is None else session.history.at(until)
+        self.since = since
+        before = session.history.at(min(since, state.step))
+        views, down_since = self._views.of(session, before, state)
+        self.query_one(Nodes).show(views, down_since)
+        self.panes.drawings = drawings(session, before, state)
+        queue = self.query_one(Queue)
+        queue.show_state(state)
+        self.query_one(ClusterPane).draw(state, views, queue.key)
+        self.query_one(SpaceTime).follow(state.step)  # without the steps that were undone
+        self.show_words({**quick_words(state, session.properties)})
+        if until is None and not self.running:
+            self.judge.soon()
+        else:
+            self.judge.no_more()
+
+    def show_words(self, words: dict[str, Word]) -> None:
+        self.query_one(PropertyBar).tell(property_rows(self.game.session, words))
+        self.say()  # a violation takes more rows
+
+    def show_selection(self) -> None:
+        queue = self.query_one(Queue)
+        queue.entitle("in flight", queue.remark())
+        self.query_one(ClusterPane).select(queue.key)
+
+    def say(self) -> None:
+        """Show the heading, the narration and the notes, and lay out the panes."""
+        script, state = self.game.playback, self.game.session.state
+        noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
+        rest = self.head(self.game.title, self.story.place or f"step {state.step}", noted)
+        rest -= self.query_one(PropertyBar).count()
+        if self.has_class("-small"):
+            self.panes.hide()
+        elif self.unnarrated:
+            status = [*self._last_step(), *filter(None, [self.story.withheld])]
+            self.panes.free(
+                rest, status, cluster_first=not self.has_script or bool(state.world.cuts)
+            )
+        else:
+            self.panes.narrated(rest, self.told(), self._large, self.shows_queue)
+        self.show_selection()
+        if (proof := self.story.proof) is not None:
+            self.query_one(SpaceTime).point(proof)
+
+    def told(self) -> NarrationText:
+        """Return the narration, with the question and the votes so far."""
+        playback = self.game.playback
+        if playback is None or self.story.walked is not None:
+            return NarrationText([each for each in self.story.lines() if each])
+        if not playback.done and any(step.ask for step in playback.scenario.step):
+            return self.title_page(playback.scenario.title)
+        told = self.story.told()
+        return self.asking(told if told or self.story.question else self._last_step())
+
+    def _last_step(self) -> list[Line]:
+        """Return two lines: the last command, and the effects of its last step."""
+        step = self.game.session.state.step
+        if not step:
+            return [line(visible(self.game.session.protocol.title)), ()]
+        last = self.query_one(SpaceTime).chronicle[step].event
+        command = self.last_command or last.command
+        return [line((visible(command), "now")), line(visible(happened(last)))]
+
+    @property
+    def last_command(self) -> str:
+        """The lecturer's command, if it took several steps."""
+        return ""

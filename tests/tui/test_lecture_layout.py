@@ -1,0 +1,61 @@
+"""Large letters never push the protocol off a lecture's screen."""
+
+import pytest
+
+from playground.catalog import comparisons, scenarios
+from playground.tui.app import Playground, side_by_side
+from playground.tui.screens.lecture_layout import EVENTS
+from tests.tui.driver import on_screen, playing, starting
+
+SIZES = [(100, 30), (120, 40)]
+
+
+def heights(screen):
+    panes = screen.query("#poster, #nodes, #events, #narration")
+    return {pane.id: pane.styles.height.value if pane.display else 0 for pane in panes}
+
+
+async def sweep(name, size):
+    async with playing(name, size) as d:
+        await d.press("L")
+        screen = d.app.screen
+        for _ in d.play.game.playback.play():
+            screen.sync(0)
+            large, narration = heights(screen), screen.query_one("#narration")
+            assert narration.count() <= large["narration"] and not screen.story.withheld
+            screen.action_large()
+            plain = heights(screen)
+            screen.action_large()
+            assert (large["poster"], large["nodes"]) == (plain["poster"], plain["nodes"]) != (0, 0)
+            assert large["events"] >= min(plain["events"], EVENTS) > 0
+            assert sum(large.values()) + 1 + screen.query_one("#verdicts").count() == size[1]
+
+
+@pytest.mark.parametrize("size", SIZES)
+@on_screen
+async def test_a_long_question_leaves_pbft_its_panes_and_diagram(size):
+    await sweep("pbft_normal", size)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("name", scenarios.names())
+@on_screen
+async def test_large_letters_take_only_spare_rows_in_every_scenario(name, size):
+    await sweep(name, size)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("name", comparisons.names())
+@on_screen
+async def test_the_lanes_of_every_comparison_stay_in_sight(name, size):
+    lanes = side_by_side(name, 0)
+    async with starting(Playground(lanes=lanes), size) as d:
+        await d.press("L")
+        board = d.app.screen.query_one("#board")
+        for _ in lanes.play():
+            d.app.screen.say()
+            await d.pilot.pause()
+            assert board.rows >= size[1] // 2
+            assert not any(board.line(row) for row in range(board.rows, board.count()))

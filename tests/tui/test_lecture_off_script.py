@@ -1,0 +1,134 @@
+"""Commands, faults and undo in lectures."""
+
+import pytest
+from textual import events
+
+from playground.catalog import courses
+from playground.catalog.config import Config
+from playground.tui.app import Playground, side_by_side
+from playground.tui.screens.audience import Audience
+from playground.tui.session.open_session import OpenSession
+from tests.tui.driver import DUEL, contents, on_screen, playing, starting
+
+SIZE = (80, 24)
+DIVERGED = "This run has diverged from the script. B returns to it."
+QUESTION = "Which value can still be chosen?"
+
+
+def type_at_once(d, text):
+    names = {":": "colon", " ": "space", "\n": "enter", "*": "asterisk"}
+    for char in text:
+        d.app.post_message(events.Key(names.get(char, char), char))
+
+
+def paste(d, text):
+    d.app.post_message(events.Paste(text))
+
+
+@on_screen
+async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_question():
+    async with playing(size=SIZE, until=3) as d:
+        type_at_once(d, "L:deliver Accept p1>*\n")
+        await d.until(lambda: DIVERGED in d.text(), 20)
+        assert d.step == 11 and QUESTION not in d.text() and "m10" in d.text()
+        await d.press("space")
+        assert "4 of 11" in d.text() and DIVERGED in d.text()
+        await d.press("B")
+        assert d.where == "Lecture" and d.step == 8 and QUESTION in d.text()
+        assert d.play.story.open and not d.play.story.votes
+
+
+@on_screen
+async def test_keys_act_on_the_message_that_the_audience_sees():
+    async with playing(size=SIZE, until=3) as d:
+        await d.press("L", "x")
+        assert d.step == 8 and "▸ m7" in d.text()
+        await d.press("down", "x", "enter", "c", "enter")
+        assert d.log()[-3:] == ["drop m8", "deliver m9", "crash a1"]
+        await d.press("u", "u", "u")
+        assert QUESTION in d.text()
+        paste(d, "drop m7\n:drop m8\n")
+        await d.until(lambda: d.step == 10, 20)
+        await d.press("escape")
+        assert d.where == "Play" and d.highlighted == "m9"
+
+
+@on_screen
+async def test_a_blank_screen_hides_no_fault_and_no_command():
+    async with playing(size=SIZE, until=3) as d:
+        await d.press("L", "b", "s")
+        assert d.step == 8 and QUESTION in d.text()
+        await d.press("b")
+        await d.command("drop m7")
+        await d.press("b")
+        paste(d, "drop m8")
+        await d.until(lambda: ":drop m8" in d.text(), 20)
+        await d.press("enter")
+        assert d.log()[-2:] == ["drop m7", "drop m8"]
+
+
+@on_screen
+async def test_a_key_configured_for_the_lecture_takes_precedence():
+    config = Config(keys={"script.forward": "s"})
+    async with starting(Playground(OpenSession.open(DUEL, 0), config), SIZE) as d:
+        await d.press("L", "s")
+        assert "1 of 11" in d.text()
+
+
+@on_screen
+async def test_the_cluster_view_serves_free_play_and_can_fill_the_screen():
+    async with playing("raft") as d:
+        await d.press("L")
+        cluster = d.app.screen.query_one("#cluster")
+        shared = cluster.region.height
+        await d.press("W")
+        assert 0 < shared < cluster.region.height > 20
+
+
+@on_screen
+async def test_a_comparison_leaves_its_script_in_all_lanes():
+    lanes = side_by_side("coordinator_dies", 1)
+    async with starting(Playground(lanes=lanes), SIZE) as d:
+        await d.press("L")
+        before = d.text()
+        type_at_once(d, "cp1\n")
+        await d.until(lambda: DIVERGED in d.text(), 20)
+        assert all("p1" in each.world.down for each in lanes.sessions.values())
+        assert d.text().count("in flight") == len(lanes.sessions)
+        paste(d, "step\nstep")
+        await d.until(lambda: "step · step" in d.text(), 20)
+        await d.press("u")
+        assert "in all lanes: crash p1" in d.text()
+        await d.press("space", "B")
+        assert d.text() == before
+
+
+@on_screen
+async def test_commands_in_a_course_fire_no_keys():
+    async with starting(contents(courses.find("cap")), SIZE) as d:
+        await d.press("L", "space")
+        type_at_once(d, ":drop m1\n")
+        await d.until(lambda: "no run to act on" in d.notices(), 20)
+        await d.press("escape")
+        assert d.where == "Page"
+        type_at_once(d, "  :step\n")
+        await d.until(lambda: d.where == "Lecture" and "1 of" in d.text(), 20)
+        await d.until(lambda: DIVERGED in d.text() or "nothing can" in d.notices().lower(), 20)
+
+
+@pytest.mark.parametrize("comparison", [False, True])
+@on_screen
+async def test_followers_see_the_detour_and_cannot_act(comparison):
+    if comparison:
+        app = Playground(lanes=side_by_side("coordinator_dies", 1))
+    else:
+        app = Playground(OpenSession.open(DUEL, 3))
+    async with starting(app, SIZE) as d:
+        await d.press("L")
+        await d.command("crash p1")
+    async with starting(Playground(first=Audience), SIZE) as d:
+        await d.until(lambda: "crash p1" in d.text() and "has diverged" in d.text(), 20)
+        seen = d.text().splitlines()[:-1]  # the verdicts may still be coming
+        paste(d, "step\nstep")
+        await d.press("colon", "B", "u", "down", "x", "c", "s", "w", "enter", "r", "W", "escape")
+        assert d.where.startswith("Watched") and d.text().splitlines()[:-1] == seen
