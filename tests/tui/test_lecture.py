@@ -81,7 +81,7 @@ async def test_a_question_stays_large_however_many_vote() -> None:
 @on_screen
 async def test_a_question_is_large_also_above_choices_too_long_for_that() -> None:
     async with playing("px_happy", (100, 30)) as d:
-        await d.press("L")
+        await d.press("L", "tab")
         while not lecture(d).story.open:
             await d.press("space")
         assert written_large(d, "From which moment", MEDIUM)
@@ -183,7 +183,7 @@ async def test_of_a_narration_too_long_for_large_letters_the_beginning_has_them(
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
         assert written_large(d, "p1 wants to lead, with the value A.", MEDIUM)
-        assert "All three acceptors promise" in d.text()
+        assert "They are still on their way." in " ".join(d.text().split())
 
 
 @on_screen
@@ -261,10 +261,9 @@ async def test_without_a_script_it_goes_by_itself_as_long_as_something_can_happe
     async with playing("consensus/paxos", SMALL) as d:
         there = d.step
         await d.press("L", "r")
-        for _ in range(3):
-            lecture(d)._go_on()
-            await d.pilot.pause()
-        assert d.step == there + 3 and "by itself" in d.text()
+        await d.until(lambda: d.step > there and "steps/s" in d.text())
+        await d.press("space")
+        assert "steps/s" not in d.text()
 
 
 @on_screen
@@ -290,7 +289,7 @@ async def test_of_a_step_that_fails_on_the_way_the_audience_sees_what_was_done()
         before = d.step
         await d.press("space")
         assert d.step > before  # the requests have arrived, and the promises can't
-        assert "m12──▶●" in d.text() and "just now" in d.text()
+        assert "deliver m12" in d.text() and "has diverged" in d.text()
 
 
 @on_screen
@@ -374,13 +373,13 @@ async def test_a_script_that_comes_to_something_else_than_it_tells_says_so() -> 
         await d.command("crash p2")
         await d.press("L", "space")
         why, where = d.notices().splitlines()
-        assert why == "the script was left after step 8; pgup goes back"
+        assert why == "This run has diverged from the script. B returns to it."
         assert where.startswith("px_duel.toml:")
     async with playing(size=SMALL) as d:
         await d.command("ask p1 Propose value=X")
         await d.command("finish")
         await d.press("L", "space")
-        assert "the script was left after step 0; pgup goes back" in d.notices()
+        assert "has diverged" in d.text()
         await d.press("pageup")
         assert d.step == 0
 
