@@ -8,8 +8,15 @@ import typer
 
 from playground.catalog.settings import settings
 from playground.cli import names, opening
-from playground.cli.simulate import Sets
 
+Sets = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--set",
+        metavar="K=V",
+        help="Set a size or option, such as acceptors=5 or bug=NAME. Repeatable.",
+    ),
+]
 Until = Annotated[
     int | None, typer.Option(min=0, metavar="N", help="Open after step N of the script.")
 ]

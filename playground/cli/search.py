@@ -14,8 +14,9 @@ from typing import TYPE_CHECKING
 from playground.catalog.settings import settings
 from playground.cli import search_options as options
 from playground.cli.listing import JSON
+from playground.cli.open_tui import Sets
 from playground.cli.out import emit, error, is_terminal, say
-from playground.cli.simulate import Asks, Sets, by_role
+from playground.cli.simulate import Asks, by_role
 from playground.text.english import listed
 from playground.text.errors import BadInput
 from playground.values import Map

@@ -12,6 +12,7 @@ import typer
 from playground.catalog.settings import settings
 from playground.cli.explain import Protocol
 from playground.cli.listing import JSON
+from playground.cli.open_tui import Sets
 from playground.cli.out import emit, is_terminal
 from playground.text.errors import BadInput, unknown
 from playground.values import Map
@@ -28,14 +29,6 @@ def schedules(incomplete: str) -> list[str]:
     return [s for s in SCHEDULES if s.startswith(incomplete)]
 
 
-Sets = Annotated[
-    list[str] | None,
-    typer.Option(
-        "--set",
-        metavar="K=V",
-        help="Set a size or option, such as acceptors=5 or bug=NAME. Repeatable.",
-    ),
-]
 Asks = Annotated[
     list[str] | None,
     typer.Option(
