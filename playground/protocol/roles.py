@@ -35,6 +35,7 @@ from playground.protocol.fields import layer as layer
 from playground.protocol.fields import stable as stable
 from playground.protocol.handlers import Heard, own_handlers
 from playground.protocol.handlers import upon as upon
+from playground.protocol.mutable import check_defaults
 from playground.values import Instant, Map, fixed, naturally
 
 # Protocol files may import these from here.  Their module imports this one, so they load lazily.
@@ -81,6 +82,7 @@ class _Record:
     def __init_subclass__(cls) -> None:
         for name in _YIELDING.intersection(cls.__annotations__).difference(vars(cls)):
             setattr(cls, name, field())  # else the method would be its default
+        check_defaults(cls)
         dataclass(eq=True, unsafe_hash=True)(cls)
 
 
