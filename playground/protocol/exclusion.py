@@ -49,6 +49,9 @@ class Competitor(Role):
     def phase(self) -> Phase:
         return "out"
 
+    def __owes__(self) -> Input | None:
+        return Leave() if self.phase == "inside" else None
+
 
 visits = trace(Enter, Entered, Left, Crashed)
 

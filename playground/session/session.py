@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
@@ -167,7 +168,10 @@ class Session:
         """The verdicts, made step by step: they may take a second, and a screen has keys to wait
         for.  Not to be gone on with once the session is elsewhere."""
         if self._judged is None or self._judged[0] is not self.state:
-            words = yield from verdicts(self.history, self.properties)
+            workload = []
+            with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
+                workload = self.protocol.workload(self.nodes)
+            words = yield from verdicts(self.history, self.properties, workload)
             self._judged = self.state, words
         return dict(self._judged[1])
 

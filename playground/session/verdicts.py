@@ -7,7 +7,7 @@ A safety property holds or is violated.  Of a goal a finite run can only say mor
               retransmissions and ever higher ballots
     livelock  the run has gone round in a circle without it: a state came back, modulo the rank of
               ballots and the hour
-    open      none of these yet
+    open      none of these yet, or it only waits for an input that users have still to give
 
 A broken property is a bug, if the model makes all assumptions that the property needs and the run
 has left none of them; else it is as the theory says.
@@ -15,14 +15,16 @@ has left none of them; else it is as the theory says.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, NamedTuple, TypeVar
 
+from playground import protocol
 from playground.core import Ask, CannotStep, Elapse, Fire, Tick, World
 from playground.core.monitor import Monitor
 from playground.core.ranks import canonical, overtaking
 from playground.protocol import Model, Property
 from playground.protocol.model import CARRIED, Assumption
+from playground.session.environment import owed, unsubmitted
 from playground.session.history import History
 from playground.session.live import LiveSchedule, Steady
 from playground.session.schedule import FairSchedule, Schedule
@@ -63,7 +65,9 @@ def at_once(slowly: Generator[object, None, T]) -> T:
             return found
 
 
-def verdicts(history: History, properties: tuple[Property, ...]) -> Slowly[dict[str, Word]]:
+def verdicts(
+    history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
+) -> Slowly[dict[str, Word]]:
     """One word for each property, of the run that led here."""
     state = history.state
     broken = {b.property for b in state.broken}
@@ -75,6 +79,11 @@ def verdicts(history: History, properties: tuple[Property, ...]) -> Slowly[dict[
     circled = yield from goes_round(
         history, {p.name for p in unreached}, future.goals if future else ()
     )
+    waiting: set[str] = set()
+    if future is not None and future.period is not None:
+        missed = tuple(p for p in unreached if p.name not in future.goals)
+        requests = (yield from unsubmitted(history, workload)) if missed else []
+        waiting = yield from _reached_with_inputs(future.state, missed, requests)
     words: dict[str, Word] = {}
     for p in properties:
         if p.name in broken:
@@ -83,10 +92,31 @@ def verdicts(history: History, properties: tuple[Property, ...]) -> Slowly[dict[
             words[p.name] = "holds"
         elif p.name in state.goals:
             words[p.name] = "reached"
+        elif p.name in waiting:
+            words[p.name] = "open"
         else:
             assert future is not None
             words[p.name] = future.word(p, p.name in circled)
     return words
+
+
+def _reached_with_inputs(
+    state: State, goals: tuple[Property, ...], requests: list[Ask]
+) -> Slowly[set[str]]:
+    """The goals that a stalled fair run reaches once users make these requests, and give the
+    inputs that they owe."""
+    monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
+    reached: set[str] = set()
+    last = state.step + PATIENCE
+    while reached < names and state.step < last and (asks := requests or owed(state.world)):
+        try:
+            for ask in asks:
+                state = advance(state, ask, monitor).state
+        except CannotStep:
+            break
+        state, requests = (yield from look_ahead(state, goals)).state, []
+        reached |= names & set(state.goals)
+    return reached
 
 
 def _first(p: Property, state: State) -> Word:
@@ -184,10 +214,14 @@ class FairRun:
 
 
 class Future(NamedTuple):
-    """What a fair run comes to: how it ends (see FairRun), and the goals that it reaches."""
+    """What a fair run comes to: how it ends (see FairRun), and its last state."""
 
     period: int | None
-    goals: Mapping[str, int]
+    state: State
+
+    @property
+    def goals(self) -> Mapping[str, int]:
+        return self.state.goals
 
     def word(self, p: Property, circle: bool) -> Word:
         """Of a goal that the run has not reached; `circle`: the run went round in one."""
@@ -214,8 +248,8 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]
         steady = Steady()
         live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
         end = yield from _follow(live, state, monitor, LIVE)
-        return Future(1 if steady(end) else run.period, end.goals)
-    return Future(run.period, end.goals)
+        return Future(1 if steady(end) else run.period, end)
+    return Future(run.period, end)
 
 
 def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Slowly[State]:

@@ -1,0 +1,45 @@
+"""Inputs that a goal may still be waiting for, so that it is open rather than blocked."""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Sequence
+
+from playground import protocol
+from playground.core import Ask, Elapse, Fire, Tick, World
+from playground.protocol.detector import Oracle
+from playground.search.liveness.perfect_detector import truth
+from playground.session.history import History
+from playground.session.transitions import MessageAction, SessionAction
+
+
+def owed(world: World) -> list[Ask]:
+    """The inputs that running nodes' users must give eventually, such as leaving a critical
+    section.  A role declares its own with `__owes__`."""
+    return [
+        Ask(pid, due)
+        for pid, node in world.nodes.items()
+        if pid not in world.down and pid not in world.corrupt
+        if hasattr(node, "__owes__") and (due := node.__owes__()) is not None
+    ]
+
+
+def unsubmitted(
+    history: History, workload: Sequence[protocol.Ask]
+) -> Generator[None, None, list[Ask]]:
+    """The workload's requests of kinds that a run has not seen yet.  After a fault there
+    are none: further requests could hide what it did."""
+    asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
+    asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
+    for action in history.deeds():
+        yield
+        if isinstance(action, Ask):
+            asks = [ask for ask in asks if type(ask.input) is not type(action.input)]
+        if not asks or _is_fault(action):
+            return []
+    return [*truth(history.state.world), *asks]  # a request may need a leader
+
+
+def _is_fault(action: SessionAction) -> bool:
+    if isinstance(action, MessageAction):
+        return action.verb in ("drop", "duplicate")
+    return not isinstance(action, Ask | Fire | Tick | Elapse)
