@@ -134,6 +134,7 @@ def _scheduler(dask: Any, address: str) -> Iterator[str]:
         return
     with dask.LocalCluster(
         threads_per_worker=1, host="127.0.0.1", dashboard_address="127.0.0.1:0",
+        worker_dashboard_address="127.0.0.1:0",  # workers serve HTTP even without a dashboard
         silence_logs=logging.CRITICAL,
     ) as local:  # fmt: skip
         yield local.scheduler_address
