@@ -6,6 +6,7 @@ property failed, 2 bad input, 3 a bug, 130 Ctrl-C, 141 nobody reads the output a
 
 from __future__ import annotations
 
+import errno
 import gc
 import os
 import sys
@@ -34,6 +35,8 @@ def run(arguments: list[str]) -> int:
         return 141
     except OSError as failed:
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        if os.name == "nt" and failed.errno == errno.EINVAL and not failed.filename:
+            return 141  # how Windows reports a closed pipe
         return error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)
     except Exception as bug:  # noqa: BLE001 - a person at a terminal is told in one sentence
         return _bug(bug)

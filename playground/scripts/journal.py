@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import sys
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from datetime import datetime
@@ -21,14 +20,12 @@ import msgspec
 from playground.catalog import catalog, scenario
 from playground.catalog.scenario import Assumptions, assumptions_of
 from playground.scripts.last_session import DAMAGED, JOIN, SCRIPT, alive, folder, read
+from playground.scripts.locks import try_lock
 from playground.scripts.playback import Playback
 from playground.session.long_run import Cancelled, LongTask, Parts, carry_out
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
-
-if sys.platform != "win32":
-    import fcntl
 
 KEPT = 20
 """So many journals are kept; older ones go when a new one begins, unless they are still written."""
@@ -59,7 +56,7 @@ class Journal:
         try:
             where.mkdir(parents=True, exist_ok=True)
             for old in sorted(where.glob("*.journal"))[: -KEPT + 1]:
-                with suppress(FileNotFoundError):  # another session begins, too
+                with suppress(OSError):  # already deleted or, on Windows, open elsewhere
                     if not alive(old):
                         old.unlink()
         except OSError as error:
@@ -123,10 +120,10 @@ class Journal:
     def _open(self) -> bool:
         """Is it ours alone?"""
         try:
-            flags = os.O_WRONLY | os.O_CREAT | os.O_APPEND
+            flags = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0)
             self._file = os.open(self.path, flags, 0o600)
-            if sys.platform != "win32":
-                fcntl.flock(self._file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if not try_lock(self._file):
+                raise OSError(0, "another session is using it")
         except OSError as error:
             if self._file is not None:
                 os.close(self._file)
@@ -149,7 +146,7 @@ class Journal:
     def _write(self, line: str) -> None:
         if self._file is None:
             return
-        data = line.encode() + b"\n"
+        data = line.encode(errors="backslashreplace") + b"\n"
         try:
             if os.write(self._file, data) < len(data):
                 raise OSError(0, "no space is left")
@@ -270,5 +267,5 @@ def _opened(about: dict[str, Any]) -> tuple[Session, Playback | None]:
             protocol.model(protocol.setup(setup))
         )
         return Session(protocol, setup, model), None
-    except (KeyError, msgspec.ValidationError) as error:
+    except (KeyError, TypeError, AttributeError, msgspec.ValidationError) as error:
         raise BadInput(f"this is not a journal: {error}") from None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -12,10 +11,8 @@ from typing import Any
 from platformdirs import user_data_path
 
 from playground.catalog.settings import assignments
+from playground.scripts.locks import try_lock
 from playground.values import Record
-
-if sys.platform != "win32":
-    import fcntl
 
 SCRIPT = "# script "
 """Begins a line that says how many steps of the scenario's script were done by then, and after
@@ -64,11 +61,11 @@ def all_left(where: Path | None = None) -> Iterator[LastSession]:
 def read(path: Path) -> tuple[dict[str, Any], list[str]]:
     """What a journal is about, and its whole lines: one that a crash cut short has no end, and
     bytes that are no text are `DAMAGED`.  Raises OSError or ValueError."""
-    text = path.read_bytes().decode("utf-8", "surrogateescape")
+    text = path.read_bytes().decode("utf-8-sig", "surrogateescape")
     whole, _, _torn = text.rpartition("\n")
-    if not whole:
+    if not whole.strip():
         raise ValueError("it is empty")
-    header, *lines = whole.split("\n")
+    header, *lines = filter(None, (line.strip(" \t\r") for line in whole.split("\n")))
     about = json.loads(header)
     if not isinstance(about, dict):
         raise ValueError("its first line is not a journal header")
@@ -76,15 +73,9 @@ def read(path: Path) -> tuple[dict[str, Any], list[str]]:
 
 
 def alive(path: Path) -> bool:
-    """Is the session that writes this journal still running?  It holds a lock as long as it is.
-    Windows has no such locks: there every journal counts as left."""
-    if sys.platform == "win32":
-        return False
+    """Check whether the session that writes this journal is still running and holds its lock."""
     try:
         with path.open("rb") as file:
-            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return True
-    except OSError:  # it is gone, or there are no locks
+            return not try_lock(file.fileno(), shared=True)
+    except OSError:  # it is gone
         return False
-    return False

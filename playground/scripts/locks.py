@@ -1,0 +1,36 @@
+"""File locks that end with their process, by which sessions recognize journals in use."""
+
+from __future__ import annotations
+
+import os
+import sys
+
+if sys.platform == "win32":
+    import msvcrt
+
+    LOCKED_BYTE = 2**31 - 2
+    """Windows locks also block readers, so the locked byte lies beyond the content."""
+
+    def _lock(file: int, shared: bool) -> None:
+        os.lseek(file, LOCKED_BYTE, os.SEEK_SET)
+        try:
+            msvcrt.locking(file, msvcrt.LK_NBLCK, 1)
+            if shared:  # there are no shared locks, and closing may release this one late
+                msvcrt.locking(file, msvcrt.LK_UNLCK, 1)
+        finally:
+            os.lseek(file, 0, os.SEEK_END)
+
+else:
+    import fcntl
+
+    def _lock(file: int, shared: bool) -> None:
+        fcntl.flock(file, (fcntl.LOCK_SH if shared else fcntl.LOCK_EX) | fcntl.LOCK_NB)
+
+
+def try_lock(file: int, shared: bool = False) -> bool:
+    """Return False if another session holds the file. Where locks don't work, none does."""
+    try:
+        _lock(file, shared)
+    except OSError as error:
+        return not isinstance(error, BlockingIOError | PermissionError)
+    return True
