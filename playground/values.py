@@ -247,8 +247,8 @@ def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
 
 def _decimal(number: Fraction) -> str:
     """3, 2.5, or 10/3 where no decimal is exact."""
-    if number.denominator == 1:
-        return str(number.numerator)
+    if number.denominator == 1 or abs(number) > 2**53:  # beyond that, floats have no fraction
+        return str(number)
     exact = Fraction(f"{float(number):.9f}")
     if number != exact:
         return str(number)

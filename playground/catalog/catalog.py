@@ -263,7 +263,7 @@ class ProtocolFile:
         return replace(self, below=tuple(r for r in parts if r not in self.roles))
 
     def _with_bug(self, nodes: Nodes, name: Any) -> Nodes:
-        if name not in self.bugs:
+        if str(name) not in self.bugs:
             raise BadInput(unknown(f"bug of {self.name}", str(name), self.bugs))
         wrong = self.bugs[name].role
         base = wrong.__mro__[1]

@@ -29,7 +29,7 @@ from playground.text.encodings import text_of
 from playground.text.errors import BadInput, Place
 from playground.text.files import place, read
 
-BESIDE = re.compile(r"^\s*beside\s*=", re.MULTILINE)
+BESIDE = re.compile(r"^[ \t]*beside\s*=", re.MULTILINE)
 
 Words = dict[str, str | list[str]]
 

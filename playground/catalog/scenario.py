@@ -14,6 +14,7 @@ from playground.protocol.model import Assumption, Auth, Link, Partitions, Timing
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput, Place
 from playground.text.files import place, read
+from playground.text.numbers import fraction
 from playground.values import Record, text
 
 Span = int | float | str
@@ -81,9 +82,9 @@ def _exact(name: str, said: Any) -> Any:
     if name not in ("delay", "drift"):
         return said
     try:
-        return Instant(str(said))
-    except (ValueError, ZeroDivisionError):
-        raise BadInput(f"model.{name}: {said} is not a number, such as 10, 0.5 or 1/3") from None
+        return fraction(str(said))
+    except BadInput as error:
+        raise BadInput(f"model.{name}: {error}") from None
 
 
 class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):

@@ -11,8 +11,8 @@ from playground.text.encodings import text_or_nothing
 from playground.text.errors import BadInput, unlisted
 
 ROOT = Path(__file__).resolve().parents[2] / "scenarios"
-LANE = re.compile(r"^\s*\[\[\s*lane\s*\]\]", re.MULTILINE)
-PART = re.compile(r"^\s*\[\[\s*part\s*\]\]", re.MULTILINE)
+LANE = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
+PART = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 """Only comparisons have lanes, and only courses have parts."""
 
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"

@@ -17,7 +17,9 @@ from playground.catalog import comparisons
 from playground.cli import names
 from playground.cli.out import error, is_terminal
 from playground.cli.play import Until, opened, result
+from playground.formats.recognition import is_export
 from playground.text.errors import BadInput, unknown
+from playground.text.writing import protect, write_text
 
 if TYPE_CHECKING:
     from playground.scripts.playback import Playback
@@ -89,21 +91,23 @@ def as_text(wanted: Exported) -> str:
     """The space-time diagram, as it stands on the screen; below those of a comparison what they
     have come to."""
     from playground.formats.drawing import as_text
+    from playground.text.styled_text import visible
 
     if not wanted.compared:
         return as_text(wanted.playback.session)
-    runs = [f"{title}\n{as_text(session)}" for title, session in wanted.sessions().items()]
+    runs = [f"{visible(title)}\n{as_text(session)}" for title, session in wanted.sessions().items()]
     return "\n".join([*runs, _verdicts(wanted.lanes)])
 
 
 def _verdicts(lanes: SideBySide) -> str:
     """A line for each verdict, with a column for each lane."""
     from playground.side_by_side.verdict_table import verdict_table
-    from playground.text.styled_text import pad, plain, width
+    from playground.text.styled_text import pad, plain, visible, width
 
     table = verdict_table(lanes)
     rows = [[table.about, *lanes.sessions]]
     rows += [[name, *map(plain, cells)] for name, cells, _ in table.rows]
+    rows = [[*map(visible, row)] for row in rows]
     widths = [max(map(width, column)) + 2 for column in zip(*rows, strict=True)]
     lines = ("".join(map(pad, row, widths)).rstrip() for row in rows)
     return "\n".join(lines) + "\n"
@@ -198,17 +202,20 @@ def command(
         Path | None, typer.Option("-o", "--output", metavar="FILE", help="Write to this file.")
     ] = None,
     until: Until = None,
+    force: Annotated[
+        bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
+    ] = False,
 ) -> None:
     """Write the run of a scenario as a picture, a recording, or a trace for other tools."""
     if to not in FORMATS:
         raise BadInput(unknown("format", to, FORMATS))
+    until = until and min(until, sys.maxsize)
     written = FORMATS[to](Exported(scenario, until, output))
     if output is None:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):
             reconfigure(encoding="utf-8")  # which these formats want, whatever the locale
         print(written, end="")
         return
-    try:
-        output.write_text(written, encoding="utf-8")
-    except OSError as failed:
-        raise BadInput(f"{output} can't be written: {failed.strerror}") from None
+    if not force:
+        protect(output, lambda old: old == written or is_export(old), "an earlier export")
+    write_text(written, output)

@@ -14,6 +14,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TextIO
 
 from playground.text.english import listed, quantity
+from playground.text.errors import shortened
+
+MAX_ERROR = 1200
 
 STYLES = {"bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33"}
 
@@ -52,6 +55,8 @@ def painted(text: str, style: str, stream: TextIO | None = None) -> str:
     """In colour where there is any; the text must say everything without it."""
     if not style or os.environ.get("NO_COLOR") or not is_terminal(stream):
         return text
+    if os.name == "nt" and not {"WT_SESSION", "TERM", "TERM_PROGRAM"} & os.environ.keys():
+        return text  # the classic console prints escape codes literally
     return f"\x1b[{STYLES[style]}m{text}\x1b[0m"
 
 
@@ -105,7 +110,7 @@ def emit(value: Any) -> None:
 
 def error(sentence: str, status: int) -> int:
     """One sentence on stderr; returns the status."""
-    line = " ".join(shown(sentence).splitlines())
+    line = " ".join(shown(shortened(sentence, MAX_ERROR)).splitlines())
     print(painted("playground: ", "bad", sys.stderr) + line, file=sys.stderr)
     return status
 

@@ -19,6 +19,8 @@ from playground.cli.out import emit, error, is_terminal, say
 from playground.cli.simulate import Asks, by_role
 from playground.text.english import listed
 from playground.text.errors import BadInput
+from playground.text.numbers import fraction, is_count
+from playground.text.writing import protect
 from playground.values import Map
 
 if TYPE_CHECKING:
@@ -69,6 +71,7 @@ def command(
     cluster: options.Cluster = "",
     save: options.Save = None,
     as_json: JSON = False,
+    force: options.Force = False,
 ) -> int:
     """Try everything that may happen within bounds; show the shortest run that breaks a property.
 
@@ -78,10 +81,12 @@ def command(
     from playground.search.result import Bounds
     from playground.session_search.failing_run import FailingRun
     from playground.session_search.find import hunt
-    from playground.session_search.save_run import keep
+    from playground.session_search.save_run import is_saved_run, keep
     from playground.session_search.search_options import SearchOptions
 
     _refuse(time, save)
+    if save is not None and not force:
+        protect(save, is_saved_run, "a run saved by a search")
     session, asked = _start(target, set_ or [], ask or [], until, auth)
     quarry = SearchOptions(
         properties=tuple(property_ or ()),
@@ -190,7 +195,7 @@ def _traitors(given: str) -> int | Map[str, int] | tuple[str, ...]:
 def _count(option: str, given: str) -> int | None:
     if given == "any":
         return None
-    if not given.isdecimal():
+    if not is_count(given):
         raise BadInput(f"{option} should be a number or any, not {given!r}")
     return int(given)
 
@@ -207,9 +212,9 @@ def _horizon(given: str) -> Fraction | None:
 def _span(option: str, given: str) -> Fraction:
     """So much time."""
     try:
-        span = Fraction(given)
-    except (ValueError, ZeroDivisionError):
-        span = Fraction(0)
+        span = fraction(given)
+    except BadInput as error:
+        raise BadInput(f"{option} should be an amount of time: {error}") from None
     if span <= 0:
         raise BadInput(f"{option} should be an amount of time, not {given!r}")
     return span

@@ -136,6 +136,9 @@ Cluster = Annotated[
         help="Search on a Dask cluster, or on all local cores. Needs the extra 'cluster'.",
     ),
 ]
+Force = Annotated[
+    bool, typer.Option("--force", help="Let --save replace a file that no search wrote.")
+]
 Save = Annotated[
     Path | None,
     typer.Option(

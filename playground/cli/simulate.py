@@ -15,6 +15,7 @@ from playground.cli.listing import JSON
 from playground.cli.open_tui import Sets
 from playground.cli.out import emit, is_terminal
 from playground.text.errors import BadInput, unknown
+from playground.text.numbers import is_count
 from playground.values import Map
 
 if TYPE_CHECKING:
@@ -124,10 +125,10 @@ def command(
 
 def by_role(option: str, given: str) -> int | Map[str, int]:
     """ "2", or "acceptor=1,client=2" for each role a number of its own."""
-    if given.isdecimal():
+    if is_count(given):
         return int(given)
     pairs = [pair.partition("=") for pair in given.split(",")]
-    if not all(role.strip() and number.strip().isdecimal() for role, _, number in pairs):
+    if not all(role.strip() and is_count(number.strip()) for role, _, number in pairs):
         raise BadInput(f"{option} should be a number, or acceptor=1 for a role, not {given!r}")
     return Map((role.strip(), int(number)) for role, _, number in pairs)
 

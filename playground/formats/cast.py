@@ -28,7 +28,8 @@ def as_cast(playback: Playback, until: int | None = None) -> str:
         told.append([round(now, 1), "o", f"{visible(plain(row)).rstrip()}\r\n"])
         now += wait
     told.append([round(now, 1), "o", ""])  # the last row stays as long as it takes to read
-    head = {"version": 2, "width": COLUMNS, "height": ROWS, "title": playback.scenario.title}
+    title = visible(playback.scenario.title)  # a player may put it into the title bar
+    head = {"version": 2, "width": COLUMNS, "height": ROWS, "title": title}
     return "".join(f"{json.dumps(part)}\n" for part in (head, *told))
 
 

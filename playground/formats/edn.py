@@ -26,6 +26,7 @@ from typing import NamedTuple
 
 from playground.formats.places import Source
 from playground.text.errors import BadInput
+from playground.text.numbers import MAX_LENGTH
 from playground.values import Map, text
 
 DEEPEST = 200
@@ -253,13 +254,13 @@ class _Reader:
         try:
             if found := _INTEGER.fullmatch(word):
                 return int(found[1])
-            if found := _HEXADECIMAL.fullmatch(word):
+            if len(word) <= MAX_LENGTH and (found := _HEXADECIMAL.fullmatch(word)):
                 return int(found[1], 16)
             if found := _RATIO.fullmatch(word):
                 return Fraction(int(found[1]), int(found[2]))
             if found := _DECIMAL.fullmatch(word):
                 return Decimal(found[1]) if found[2] else float(found[1])
-        except ValueError:  # Python refuses to read thousands of digits
+        except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
             pass
         raise self.source.bad(f"{_clipped(word)} is not a number", at)
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
 from typing import Any
@@ -14,6 +13,7 @@ from playground.histories.history import Judgement, Operation, named, until
 from playground.histories.linear import Linearity, linearizable
 from playground.histories.objects import Sequential
 from playground.text.english import quantity
+from playground.text.shell import quote
 from playground.values import Map
 
 PATIENCE = 1.0
@@ -89,7 +89,7 @@ def _initial(recording: Recording, judged: Linearity, seconds: float) -> Iterato
 def _option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
     """ "--init 0", or for one key "--init '{5 0}' (or --init 0 for all keys)"."""
     value = obj.value(state)
-    plain = f"--init {shlex.quote('locked' if value is True else written(value))}"
+    plain = f"--init {quote('locked' if value is True else written(value))}"
     if key is None:
         return plain
-    return f"--init {shlex.quote(written(Map({key: value})))}, or {plain} for all keys"
+    return f"--init {quote(written(Map({key: value})))}, or {plain} for all keys"

@@ -16,6 +16,7 @@ from playground.formats.identifiers import identifiers
 from playground.protocol import Pid
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.text.styled_text import visible
 from playground.views.diagram import StepLog
 from playground.views.view import say
 
@@ -38,7 +39,7 @@ def as_mermaid(session: Session, title: str) -> str:
     ]
     for n in range(1, session.state.step + 1):
         lines += _lines(chronicle[n].event, names)
-    head = f"---\ntitle: {json.dumps(title, ensure_ascii=False)}\n---\nsequenceDiagram\n"
+    head = f"---\ntitle: {json.dumps(visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
     return head + "".join(f"    {line}\n" for line in lines)
 
 
@@ -62,4 +63,4 @@ def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
 def _escaped(text: str) -> str:
     """As codes of characters stands what would end the line or begin a code, a tag, a comment or a
     formula."""
-    return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in text.replace("\n", " "))
+    return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in visible(text))

@@ -16,7 +16,7 @@ from playground.protocol.events import Event, Input
 from playground.protocol.registers import Get, Put, Read, Returned, Value, Write, Written
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from playground.values import text
+from playground.values import quoted, text
 
 KEYED = "; each value stands with its key, as in jepsen.independent; Knossos judges one key alone\n"
 
@@ -59,8 +59,9 @@ def _told(session: Session) -> Iterator[tuple[Pid, Event]]:
 
 def _entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:
     shown = value if isinstance(value, str) else text(value)
-    told = "nil" if value is None else json.dumps(shown, ensure_ascii=False)
+    told = "nil" if value is None else quoted(shown)
     if isinstance(asked, Get | Put):
-        told = f"[{json.dumps(asked.key, ensure_ascii=False)} {told}]"
+        key: object = asked.key
+        told = f"[{quoted(key) if isinstance(key, str) else json.dumps(key)} {told}]"
     name = "write" if isinstance(asked, Write) else "read"
     return f":process {process}, :type :{kind}, :f :{name}, :value {told}"

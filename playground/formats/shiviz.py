@@ -14,6 +14,7 @@ from playground.protocol import Pid
 from playground.session.causality import Vectors, places
 from playground.session.events import StepRecord
 from playground.session.session import Session
+from playground.text.styled_text import visible
 from playground.values import replace
 from playground.views.diagram import StepLog
 from playground.views.view import positional
@@ -34,8 +35,8 @@ def _entries(session: Session) -> Iterator[str]:
         event, cause = chronicle[n].event, chronicle[n].cause
         vectors.add(event, cause)
         for pid in places(event, pids):
-            clock = {p: n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
-            yield f"{pid} {json.dumps(clock)}\n{_deed(event, pid)}\n"
+            clock = {visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
+            yield f"{visible(pid)} {json.dumps(clock)}\n{visible(_deed(event, pid))}\n"
 
 
 def _deed(event: StepRecord, pid: Pid) -> str:

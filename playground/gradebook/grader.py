@@ -15,7 +15,7 @@ from playground.gradebook.rows import Row
 from playground.gradebook.submissions import Submission
 from playground.gradebook.worker import UNLIMITED, Limits, Worker
 from playground.text.encodings import text_or_nothing
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, shortened
 
 PROOF_FACTOR = 3
 """The search for a par may use this multiple of a solution's time and memory."""
@@ -122,14 +122,13 @@ def _path(submission: Submission) -> Path:
 def _row(file: str, challenge: Challenge, outcome: jobs.Outcome) -> Row:
     moves, par, why = outcome
     short = challenge.path.stem
-    return Row(file, short, not why, moves, par, _shortened(why), judged_by=challenge.name)
+    return Row(
+        file, short, not why, moves, par, shortened(why, MAX_REASON), judged_by=challenge.name
+    )
 
 
 def _refused(file: str, challenge: Challenge | None, error: BadInput) -> Row:
     short, name = (challenge.path.stem, challenge.name) if challenge else ("", "")
-    return Row(file, short, why=_shortened(str(error)), kind="unreadable", judged_by=name)
-
-
-def _shortened(why: str) -> str:
-    half = MAX_REASON // 2
-    return why if len(why) <= MAX_REASON else f"{why[:half]} ... {why[-half:]}"
+    return Row(
+        file, short, why=shortened(str(error), MAX_REASON), kind="unreadable", judged_by=name
+    )

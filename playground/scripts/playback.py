@@ -362,6 +362,8 @@ class Playback:
                 raise error.at(self._place(what, *keys)) from None
 
     def _setup_place(self, error: BadInput) -> Place:
+        if error.sentence.startswith("model."):
+            return self.file.place(*error.sentence.partition(":")[0].split("."))
         for name in self.scenario.setup:
             if f"{name!r}" in error.sentence or f"argument {name}:" in error.sentence:
                 return self.file.place("setup", name)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
 from itertools import pairwise
@@ -22,6 +23,7 @@ from playground.session.transitions import MessageAction, SessionAction
 from playground.session.verdicts import at_once
 from playground.text.commands import Selector
 from playground.text.errors import BadInput
+from playground.text.writing import write_text
 from playground.values import text
 
 CROWDED = 500
@@ -30,6 +32,9 @@ CROWDED = 500
 SEPARATE = 1000
 """Consecutive commands that are saved as a step each. Earlier ones share one step."""
 
+_DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE)
+"""Names that Windows opens as a device, or as a hidden stream of another file."""
+
 
 def file_of(name: str) -> Path:
     """The file that a scenario is saved as under this name.  Raises BadInput if that is none."""
@@ -37,7 +42,7 @@ def file_of(name: str) -> Path:
         path = Path(name.strip()).expanduser()
     except RuntimeError:
         raise BadInput(f"unknown home folder in {name.strip()}") from None
-    if path.name in ("", ".."):
+    if path.name in ("", "..") or "\0" in name or (os.name == "nt" and _DEVICE.match(path.name)):
         raise BadInput(f"{name.strip() or 'nothing'} is not a valid file name")
     return path if path.suffix.lower() == ".toml" else path.with_name(f"{path.name}.toml")
 
@@ -161,30 +166,22 @@ def saving(
 
 
 def write(scenario: Scenario, path: Path) -> None:
-    """Likewise."""
-    named = msgspec.structs.replace(scenario, protocol=seen_from(path, scenario.protocol))
-    write_text(dump(named), path)
+    """Write a scenario completely or not at all. Raises BadInput."""
+    protocol = seen_from(path, scenario.protocol)
+    if scenario.solves and Path(protocol).is_absolute():  # a solution goes to another machine
+        try:
+            protocol = Path(os.path.relpath(protocol, path.parent.resolve())).as_posix()
+        except ValueError:  # on another Windows drive
+            protocol = Path(protocol).name
+    write_text(dump(msgspec.structs.replace(scenario, protocol=protocol)), path)
 
 
 def seen_from(path: Path, protocol: str) -> str:
-    """How a file names a protocol.  Of one beside it, or below, it tells the way from there: both
-    can be taken elsewhere together."""
+    """Name a protocol in or below the file's folder by a relative path, so both can be moved."""
     folder = path.parent.resolve()
     if Path(protocol).is_absolute() and Path(protocol).is_relative_to(folder):
         return Path(protocol).relative_to(folder).as_posix()
     return protocol
-
-
-def write_text(content: str, path: Path) -> None:
-    """Likewise."""
-    draft = path.with_name(f".{path.name}.{os.getpid()}")
-    try:
-        draft.write_text(content, encoding="utf-8")
-        draft.replace(path)
-    except OSError as error:
-        with suppress(OSError):
-            draft.unlink()
-        raise BadInput(f"{path} can't be written: {error.strerror}") from None
 
 
 def _line(session: Session, before: State, deed: SessionAction) -> str:

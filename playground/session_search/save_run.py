@@ -5,10 +5,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from playground.scripts.save import script, seen_from, write, write_text
+from playground.scripts.save import script, seen_from, write
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.find import SearchOutcome
 from playground.text.errors import BadInput
+from playground.text.writing import write_text
 
 _TEST = '''"""Found by `playground search`: {why}."""
 
@@ -54,6 +55,14 @@ def as_test(found: SearchOutcome, path: Path) -> str:
         protocol=seen_from(path, session.protocol.place),
         setup=session.setup,
     )
+
+
+def is_saved_run(source: str) -> bool:
+    """Recognize what `keep` or `keep_trouble` wrote, unless it has become something more."""
+    if source.startswith(_TEST.partition("{")[0]):
+        return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
+    head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by a search:|Then) '
+    return bool(re.match(head, source)) and "[challenge]" not in source
 
 
 def keep(found: SearchOutcome, path: Path) -> None:

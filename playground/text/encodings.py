@@ -7,6 +7,8 @@ from pathlib import Path
 
 from playground.text.errors import BadInput, Place
 
+MAX_BYTES = 100_000_000
+
 MARKS = {
     codecs.BOM_UTF8: "utf-8",
     codecs.BOM_UTF32_LE: "utf-32-le",  # begins like the mark of UTF-16, so it comes first
@@ -19,9 +21,13 @@ MARKS = {
 def text_of(path: Path) -> str:
     """The text of a file.  Raises BadInput."""
     try:
-        return decoded(path.read_bytes(), str(path)).replace("\r\n", "\n").replace("\r", "\n")
+        with path.open("rb") as file:
+            content = file.read(MAX_BYTES + 1)
     except OSError as error:
         raise BadInput(f"{path} can't be read: {error.strerror}") from None
+    if len(content) > MAX_BYTES:
+        raise BadInput(f"{path} is too large; the limit is {MAX_BYTES // 1_000_000} MB")
+    return decoded(content, str(path)).replace("\r\n", "\n").replace("\r", "\n")
 
 
 def text_or_nothing(path: Path) -> str:

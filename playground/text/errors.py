@@ -41,6 +41,12 @@ class BadInput(Exception):
         return self if self.place else BadInput(self.sentence, place)
 
 
+def shortened(message: str, limit: int) -> str:
+    """Cut the middle out of a message, which may quote input of any length."""
+    half = limit // 2
+    return message if len(message) <= limit else f"{message[:half]} ... {message[-half:]}"
+
+
 def unknown(what: str, name: str, known: Iterable[str]) -> str:
     """ "unknown field 'vlaue'; did you mean value?", or a list of what there is."""
     names = list(known)

@@ -13,9 +13,14 @@ import msgspec
 import tomli
 
 from playground.text.errors import BadInput, Place, nearest
+from playground.text.numbers import MAX_LENGTH
 from playground.text.places import locate
 
 S = TypeVar("S", bound=msgspec.Struct)
+
+MAX_DEPTH = 60
+TOO_DEEP = "this TOML is nested too deeply"
+TOO_LONG = f"a number may have at most {MAX_LENGTH} digits"
 
 
 def read(source: str, path: Path, kind: type[S]) -> S:
@@ -28,11 +33,26 @@ def read(source: str, path: Path, kind: type[S]) -> S:
         hint = _lookalike(error.doc[error.pos : error.pos + 1])
         raise BadInput(f"this is not valid TOML: {_lower(error.msg)}{hint}", place) from None
     except RecursionError:
-        raise BadInput("this TOML is nested too deeply", Place(str(path))) from None
+        raise BadInput(TOO_DEEP, Place(str(path))) from None
+    except ValueError:  # Python refuses to read thousands of digits
+        raise BadInput(TOO_LONG, Place(str(path))) from None
+    _check_limits(table, Place(str(path)))
     try:
         return msgspec.convert(table, kind)
     except msgspec.ValidationError as error:
         raise _explained(str(error), source, path, kind) from None
+
+
+def _check_limits(value: object, where: Place, depth: int = 0) -> None:
+    """Refuse what the parser accepts but Python can't print: dotted keys and hexadecimal numbers
+    have no limit of their own."""
+    if depth > MAX_DEPTH:
+        raise BadInput(TOO_DEEP, where)
+    if isinstance(value, dict | list):
+        for part in value.values() if isinstance(value, dict) else value:
+            _check_limits(part, where, depth + 1)
+    elif isinstance(value, int) and abs(value) >= 10**MAX_LENGTH:
+        raise BadInput(TOO_LONG, where)
 
 
 def _lookalike(char: str) -> str:

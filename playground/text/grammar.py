@@ -40,6 +40,7 @@ from playground.text.commands import (
 )
 from playground.text.errors import BadInput, unknown
 from playground.text.notation import ANYBODY, NAME, Reader, Tree, parted, plain_name
+from playground.text.numbers import fraction
 
 
 def parse(line: str) -> Command:
@@ -216,10 +217,7 @@ _NUMBER = r"\d+(?:\.\d+)?(?:/\d+)?"
 
 
 def _number(word: str | None) -> Instant | None:
-    try:
-        return None if word is None else Instant(word)
-    except (ValueError, ZeroDivisionError):
-        raise BadInput(f"{word} is not a number, such as 10, 0.5 or 1/3") from None
+    return None if word is None else fraction(word)
 
 
 def _advance(rest: str) -> Command:

@@ -24,6 +24,7 @@ from typing import get_type_hints as _get_type_hints
 from playground.protocol import Event, Layers, Map, Role, Signed, Tagged
 from playground.protocol import Record as AnyRecord
 from playground.text.errors import BadInput, nearest, unknown
+from playground.text.numbers import MAX_LENGTH
 from playground.values import Record, names_of, quoted
 
 
@@ -357,6 +358,8 @@ def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
         return _plain(tree)
     if isinstance(tree, BareWord):
         word = tree.word
+        if len(word) > MAX_LENGTH and re.fullmatch(r"-?[\d./]+", word):
+            raise BadInput(f"a number may have at most {MAX_LENGTH} digits")
         if kind in (NoneType, None) and word in ("-", "None"):
             return None
         if kind is bool and word in ("true", "false"):

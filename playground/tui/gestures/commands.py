@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from shlex import quote
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from playground.session.state import State
@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from playground.session.long_run import LongTask
     from playground.session_search import search_request
     from playground.tui.dialogs import long_run_screen
+    from playground.tui.gestures.saving import Saving
     from playground.tui.screens.play import Play
 else:
     search_request = later("playground.session_search.search_request")
@@ -166,7 +167,7 @@ class Commands(Part):
         if words[:1] == ["until"]:
             return self.run_until(words[1] if len(words) > 1 else "")
         if words[:1] == ["save"] and len(words) > 1:
-            return self.save(words[1])
+            return self.saving.save(words[1])
         if words[:1] == ["setup"] and len(words) > 1:
             return self.play.restart.set_up(typed)
         if words[:1] == ["changed"] and len(words) > 1:
@@ -188,21 +189,11 @@ class Commands(Part):
         looking = long_run.LongTask(f"until {wanted}", until.PATIENCE, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
-    def save(self, name: str) -> str | None:
-        """Write a scenario; returns what is wrong, if that is soon known."""
-        try:
-            saving = self.play.game.saving(name)
-        except BadInput as error:
-            return error.sentence
+    @cached_property
+    def saving(self) -> Saving:
+        from playground.tui.gestures.saving import Saving  # not needed for the first screen
 
-        def saved() -> None:
-            if path := saving.result:
-                self.play.query_one(Log).add(line(("saved ", "good"), visible(str(path))))
-                self.play.notice(f"saved: playground play {quote(str(path))}", wrong=False)
-            else:
-                self.play.notice("stopped; nothing is saved")
-
-        return self.wait_for(saving, saved)
+        return Saving(self.play)
 
     def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Do something that is no step, then this; with a word of how far it is if that takes long.

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
-from playground.text.errors import BadInput
-from playground.text.styled_text import Line, line, visible
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import later
 from playground.tui.screens.play_layout import PANES
@@ -18,17 +15,11 @@ from playground.views.diagram import COUNTED
 from playground.views.view import addressed, node_view
 
 if TYPE_CHECKING:
-    from playground.forms import form as forms
-    from playground.forms.form import Form
-    from playground.scripts import save
-    from playground.tui.dialogs import form_screen, jump, pages
+    from playground.tui.dialogs import jump, pages
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens import lecture
 else:
     entry = later("playground.tui.gestures.command_line")
-    forms = later("playground.forms.form")
-    save = later("playground.scripts.save")
-    form_screen = later("playground.tui.dialogs.form_screen")
     jump = later("playground.tui.dialogs.jump")
     lecture = later("playground.tui.screens.lecture")
     pages = later("playground.tui.dialogs.pages")
@@ -67,11 +58,7 @@ class ViewGestures(Part):
         self.play.notice(f"copied: {text if lines == 1 else f'{lines} lines'}", wrong=False)
 
     def action_save(self) -> None:
-        stem = re.sub(r"\W+", "_", self.play.game.title.lower()).strip("_") or "scenario"
-        field = forms.free("path", "file", f"{stem}.toml", "a .toml file", _some)
-        form = forms.Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
-        say = self.play.commands.say
-        self.play.app.push_screen(form_screen.FormScreen(lambda _: form, say, {}, _overwriting))
+        self.play.commands.saving.open_form()
 
     def action_menu(self) -> None:
         self.play.app.call_later(self.play.app.run_action, "menu")
@@ -163,19 +150,3 @@ class ViewGestures(Part):
         self.play.show_words(words)
         page = pages.verdict_page(self.play.game.session, words)
         self.play.dialogs.page("verdicts", page)
-
-
-def _some(value: str) -> None:
-    if not value.strip():
-        raise BadInput("a name is missing")
-
-
-def _overwriting(_: Form, values: dict[str, str]) -> list[Line]:
-    try:
-        path = save.file_of(values.get("path", ""))
-        there = path.exists()
-    except (BadInput, OSError):  # it is told when it is tried
-        return []
-    if there:
-        return [line(("! ", "warn"), f"{visible(str(path))} is there already: it is replaced")]
-    return []

@@ -1,0 +1,21 @@
+"""Recognizes exported files by how they begin, so that an export replaces nothing else."""
+
+from __future__ import annotations
+
+import re
+
+_BEGINNINGS = {
+    "svg": r'<svg .* role="img">\n  <title>.*\n  <style>',
+    "text": r"(.+\n)? {5,}\S.*\n( +1 .*[│●├┤─]|\n|$)",
+    "mermaid": r'---\ntitle: ".*\n---\nsequenceDiagram\n',
+    "cast": r'\{"version": 2, "width": \d+, "height": \d+, "title"',
+    "json": r'\{\s*"(scenario|script)": "[^"]*",\s*"(protocol|verdict)"',
+    "itf": r'\{\n "#meta": \{"format": "ITF", "description"',
+    "tla": r"---- MODULE .*\nEXTENDS .*\n\nTrace == ",
+    "shiviz": r"\(\?<host>",
+    "jepsen": r"(; each value .*\n)?\{:index 0, :process \d+, :type :invoke, :f :\w+, :value ",
+}
+
+
+def is_export(source: str) -> bool:
+    return any(re.match(beginning, source) for beginning in _BEGINNINGS.values())

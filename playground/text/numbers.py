@@ -1,0 +1,29 @@
+"""Reads exact numbers, refusing those whose digits would take too long to compute."""
+
+from __future__ import annotations
+
+from fractions import Fraction
+from sys import float_info
+
+from playground.text.errors import BadInput
+
+MAX_EXPONENT = float_info.max_10_exp
+MAX_LENGTH = 1000
+
+
+def fraction(word: str) -> Fraction:
+    """Parse a time or a rate: 10, 0.5, 1/3 or 1e3. Raises BadInput."""
+    if len(word) > MAX_LENGTH:
+        raise BadInput(f"a number may have at most {MAX_LENGTH} digits")
+    try:
+        exponent = int(word.lower().partition("e")[2] or 0)
+        if abs(exponent) <= MAX_EXPONENT and abs(number := Fraction(word)) <= 10**MAX_EXPONENT:
+            return number
+    except (ValueError, ZeroDivisionError):
+        raise BadInput(f"{word} is not a number, such as 10, 0.5 or 1/3") from None
+    raise BadInput(f"{word} is out of range; stay between 1e-{MAX_EXPONENT} and 1e{MAX_EXPONENT}")
+
+
+def is_count(word: str) -> bool:
+    """Check for a natural number of a size that could count anything."""
+    return word.isdecimal() and len(word) <= 20

@@ -1,0 +1,59 @@
+"""Writes files without losing what was there."""
+
+from __future__ import annotations
+
+import errno
+import os
+import shutil
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+from playground.text.encodings import text_or_nothing
+from playground.text.errors import BadInput
+
+
+def has_content(path: Path) -> bool:
+    """Check whether writing to this path would replace something."""
+    try:
+        return path.is_file() and path.stat().st_size > 0
+    except OSError:  # writing will report it
+        return False
+
+
+def protect(path: Path, is_own: Callable[[str], object], what: str) -> None:
+    """Raise BadInput if the file holds anything but the output of an earlier run of the command."""
+    if has_content(path) and not is_own(text_or_nothing(path)):
+        raise BadInput(f"{path} exists and is not {what}; choose another name, or pass --force")
+
+
+def write_text(content: str, path: Path) -> None:
+    """Write a file completely or not at all, keeping its permissions and symbolic links to it.
+
+    Raises BadInput.
+    """
+    data = content.encode("utf-8", "backslashreplace")
+    try:
+        if path.exists() and not has_content(path):  # may be a device, a pipe or an open file
+            path.write_bytes(data)
+        else:
+            _replace(data, Path(os.path.realpath(path)))
+    except OSError as error:
+        raise BadInput(f"{path} can't be written: {error.strerror}") from None
+    except ValueError:
+        raise BadInput(f"{str(path)!r} is not a valid file name") from None
+
+
+def _replace(data: bytes, path: Path) -> None:
+    if path.exists() and not os.access(path, os.W_OK):  # renaming would ignore that
+        raise PermissionError(errno.EACCES, "the file is read-only")
+    draft = path.with_name(f".playground-{os.urandom(8).hex()}")
+    try:
+        with draft.open("xb") as file:
+            file.write(data)
+        with suppress(OSError):  # a new file, or a file system without permissions
+            shutil.copymode(path, draft)
+        draft.replace(path)
+    finally:
+        with suppress(OSError):
+            draft.unlink()

@@ -1,0 +1,112 @@
+"""Saves the session as a scenario, and asks before it replaces one."""
+
+from __future__ import annotations
+
+import os
+import re
+from itertools import chain, count
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from playground.catalog import scenario
+from playground.forms.form import Form, free
+from playground.scripts.save import file_of
+from playground.text.encodings import text_or_nothing
+from playground.text.errors import BadInput
+from playground.text.shell import quote
+from playground.text.styled_text import Line, line, visible
+from playground.text.writing import has_content
+from playground.tui.dialogs.form_screen import FormScreen
+from playground.tui.dialogs.pick_screen import Item, PickScreen
+from playground.tui.gestures.part import Part
+from playground.tui.widgets.prose import Log
+
+if TYPE_CHECKING:
+    from playground.tui.screens.play import Play
+
+MAX_STEM = 60
+"""Characters of a proposed name; file systems allow 255 bytes."""
+
+
+class Saving(Part):
+    def __init__(self, play: Play) -> None:
+        super().__init__(play)
+        self._saved: dict[Path, str] = {}  # what this session wrote to each file
+
+    def open_form(self) -> None:
+        field = free("path", "file", self._unused_name(), "a .toml file", _required)
+        form = Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
+        say = self.play.commands.say
+        self.play.app.push_screen(FormScreen(lambda _: form, say, {}, self._warning))
+
+    def save(self, name: str) -> str | None:
+        """Save under this name; return the error, if it is known at once."""
+        try:
+            path = file_of(name)
+            if not self._needs_consent(path):
+                return self._write(path)
+        except BadInput as error:
+            return error.sentence
+        self.play.auto.pause()
+        self.play.call_later(self._confirm, path)  # after the form has closed
+        return None
+
+    def _unused_name(self) -> str:
+        game = self.play.game
+        stem = re.sub(r"\W+", "_", game.title.lower())[:MAX_STEM].strip("_") or "scenario"
+        if game.playback and game.playback.file.solves:
+            stem += "_solution"
+        names = chain([f"{stem}.toml"], (f"{stem}_{n}.toml" for n in count(2)))
+        return next(name for name in names if not os.path.lexists(name))
+
+    def _needs_consent(self, path: Path) -> bool:
+        """Raises BadInput for a file that saving never replaces."""
+        if not has_content(path):
+            return False
+        source = text_or_nothing(path)
+        if self._saved.get(path) == source:
+            return False
+        try:
+            existing = scenario.parse(source, path).scenario
+        except BadInput:
+            raise BadInput(f"{path} exists and is not a scenario; choose another name") from None
+        if existing.challenge is not None:
+            raise BadInput(f"{path} is a challenge; choose another name")
+        return True
+
+    def _warning(self, _: Form, values: dict[str, str]) -> list[Line]:
+        try:
+            path = file_of(values.get("path", ""))
+        except BadInput:  # reported when the form is applied
+            return []
+        return [line(("! ", "warn"), visible(f"{path} exists"))] if has_content(path) else []
+
+    def _confirm(self, path: Path) -> None:
+        def answered(choice: str | None) -> None:
+            if error := self._write(path) if choice == "replace" else "nothing is saved":
+                self.play.notice(error)
+
+        items = [
+            Item(line(("n ", "key"), "keep the existing file"), "keep"),
+            Item(line(("y ", "key"), visible(f"replace {path}")), "replace"),
+        ]
+        dialog = PickScreen("replace this scenario?", items, keys={"n": "keep", "y": "replace"})
+        self.play.app.push_screen(dialog, answered)
+
+    def _write(self, path: Path) -> str | None:
+        task = self.play.game.saving(str(path))
+
+        def done() -> None:
+            if task.result is None:
+                self.play.notice("stopped; nothing is saved")
+                return
+            self._saved[path] = text_or_nothing(path)
+            self.play.query_one(Log).add(line(("saved ", "good"), visible(str(path))))
+            self.play.notice(f"saved: playground play {quote(str(path))}", wrong=False)
+
+        return self.play.commands.wait_for(task, done)
+
+
+def _required(value: str) -> None:
+    if not value.strip():
+        raise BadInput("a name is missing")

@@ -1,0 +1,107 @@
+"""Commands keep other files, write no control characters, and refuse oversized input."""
+
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import scenarios
+from playground.cli.export import FORMATS
+from playground.text.writing import write_text
+
+SEARCH = ["search", "paxos", "--set", "bug=decide_on_accept", "--timers", "0"]
+CONTROLS = r"a\u001b[2J\u009b\u007f\u0007\r\u202e\u2028b"
+WRITE = 'step=[{do=["ask w1 Write value=A", "finish"]}]\n'
+
+
+@pytest.fixture(autouse=True)
+def folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def scenario(body, protocol="abd_atomic", title="t"):
+    Path("s.toml").write_text(f'title="{title}"\nprotocol="{protocol}"\n{body}')
+    return "s.toml"
+
+
+@pytest.mark.parametrize("name", ["pyproject.toml", "mine.py"])
+def test_a_search_replaces_only_saved_runs(cli, name):
+    Path(name).write_text("work = 1\n")
+    assert cli(*SEARCH, "--save", name).status == 2
+    assert Path(name).read_text() == "work = 1\n"
+    assert cli(*SEARCH, "--save", name, "--force").status == 1
+    assert cli(*SEARCH, "--save", name).status == 1
+
+
+def test_an_export_replaces_only_exports(cli):
+    name = scenario(WRITE)
+    assert cli("export", name, "--to", "svg", "-o", name).status == 2
+    for kind in ("text", "json", "svg"):
+        assert cli("export", "cap_tour", "--until", "1", "--to", kind, "-o", "out").status == 0
+    for kind in [*FORMATS, "svg"]:
+        assert cli("export", name, "--to", kind, "-o", "out").status == 0, kind
+    assert cli("export", name, "--to", "svg", "-o", name, "--force").status == 0
+
+
+def test_writing_keeps_links_and_permissions():
+    file, link = Path("file"), Path("link")
+    file.write_text("old")
+    file.chmod(0o600)
+    link.symlink_to(file)
+    write_text("new", link)
+    assert link.is_symlink() and file.read_text() == "new"
+    assert file.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize("kind", FORMATS)
+def test_exports_have_no_control_characters(cli, kind):
+    step = f"""step=[{{say="{CONTROLS}", do=['ask w1 Write value="{CONTROLS}"', "finish"]}}]\n"""
+    lanes = "".join(f'[[lane]]\nname="{n}{CONTROLS}"\nprotocol="abd_atomic"\n' for n in "12")
+    Path("lanes.toml").write_text(f'title="{CONTROLS}"\n{step}{lanes}')
+    comparison = ["lanes.toml"] if kind in ("text", "svg", "json") else []
+    for name in (scenario(step, title=CONTROLS), *comparison):
+        ran = cli("export", name, "--to", kind)
+        assert ran.status == 0 and ran.out.replace("\n", "").isprintable(), ran.err
+
+
+@pytest.mark.parametrize(
+    ("body", "reason"),
+    [
+        ('model.delay="1e999999999"', "out of range"),
+        ('model.drift="1E-999_999_999"', "out of range"),
+        ("start=" + "9" * 5000, "digits"),
+        ("setup.term=0x" + "f" * 5000, "digits"),
+        (f'setup.term="{"9" * 5000}"', "digits"),
+        (f'step=[{{do=["advance {"9" * 400}.5"]}}]', "out of range"),
+        ("[setup" + ".a" * 900 + "]", "nested"),
+        ("\n" * 500_000 + "?", "not valid TOML"),
+    ],
+    ids=lambda text: text[:20],
+)
+def test_oversized_input_is_refused(cli, body, reason):
+    ran = cli("check", scenario(body, "lease_service"))
+    assert ran.status == 2 and reason in ran.err
+
+
+@pytest.mark.parametrize("option", ["--horizon", "--grain", "--timers", "--crashes"])
+@pytest.mark.parametrize("number", ["1e999999999", "9" * 5000], ids=len)
+def test_oversized_options_are_refused(cli, option, number):
+    ran = cli("search", "lease_service", option, number)
+    assert ran.status == 2 and option in ran.err and len(ran.err) < 1500
+
+
+def test_further_violations_are_warnings(cli):
+    source = scenarios.find("tpc_hasty_answer").read_text()
+    first, *others = [
+        n
+        for n, word in cli("play", "tpc_hasty_answer", "--json").json["properties"].items()
+        if word == "violated"
+    ]
+    script = "\n".join(line for line in source.splitlines() if '"violated"' not in line)
+    Path("s.toml").write_text(script)
+    assert cli("play", "s.toml").status == 1
+    Path("s.toml").write_text(f'{script}\n{first} = "violated"')
+    ran = cli("play", "s.toml")
+    assert ran.status == 0 and f"Warning: {others[0]} is violated, too" in ran.out
+    assert len(cli("play", "s.toml", "--json").json["warnings"]) == len(others)
+    Path("s.toml").write_text(f'{script}\n{first} = "violated"\n{others[0]} = "holds"')
+    assert cli("play", "s.toml").status == 1

@@ -1,0 +1,54 @@
+"""Saving from the screen never destroys another file."""
+
+from pathlib import Path
+
+from playground.catalog import scenarios
+from playground.catalog.scenario import load
+from tests.tui.driver import on_screen, playing
+
+CHALLENGE = scenarios.find("silent_lieutenant").read_text()
+
+
+@on_screen
+async def test_a_challenge_and_foreign_files_are_never_replaced(home):
+    files = {"three_generals.toml": CHALLENGE, "pyproject.toml": "[project]\n"}
+    for name, text in files.items():
+        Path(name).write_text(text)
+    async with playing("three_generals.toml") as d:
+        for name in files:
+            assert d.play.commands.say(f"save {name}").endswith("choose another name")
+        await d.press("w", "enter")
+        await d.press("w", "enter")
+    assert {name: Path(name).read_text() for name in files} == files
+    for name in ("three_generals_solution.toml", "three_generals_solution_2.toml"):
+        assert load(Path(name)).scenario.solves == "three_generals.toml"
+
+
+@on_screen
+async def test_a_scenario_is_replaced_only_with_consent(home):
+    lesson, original = Path("lesson.toml"), scenarios.find("px_happy").read_text()
+    lesson.write_text(original)
+    async with playing("px_duel") as d:
+        await d.press("w")
+        await d.type("lesson")
+        await d.press("enter")
+        assert "replace this scenario?" in d.text()
+        await d.press("enter")
+        assert lesson.read_text() == original
+        await d.command("save lesson")
+        await d.press("y")
+        assert (saved := lesson.read_text()) != original
+        await d.press("space")
+        await d.command("save lesson")  # its own file
+        assert d.where == "Play" and lesson.read_text() != saved
+
+
+@on_screen
+async def test_a_solution_in_another_folder_has_no_absolute_path(home):
+    Path("out").mkdir()
+    Path("generals.py").write_text("from protocols.synchronous.om import *")
+    Path("task.toml").write_text(CHALLENGE.replace("synchronous/om", "generals.py"))
+    async with playing(str(home / "task.toml")) as d:
+        await d.command("save out/mine")
+    saved = load(Path("out/mine.toml")).scenario
+    assert (saved.protocol, saved.solves) == ("../generals.py", "task.toml")
