@@ -133,6 +133,8 @@ class Player(Role):
     @upon(Whistle)
     def stop(self):
         self.over = True
+def workload(nodes):
+    return []
 def model(nodes):
     return Model()
 def setup():

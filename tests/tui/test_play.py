@@ -255,7 +255,7 @@ async def test_a_protocol_without_script_begins_with_its_workload() -> None:
     async with playing("consensus/paxos") as d:
         assert d.log() == ["ask p1 Propose value=A"]
         await d.press("space")
-        assert d.log()[-1] == "step"
+        assert d.log()[-1] == "run live 1"
 
 
 # ---- running
@@ -266,20 +266,20 @@ async def test_it_runs_until_it_is_paused() -> None:
     async with playing("consensus/paxos") as d:
         await d.press("plus", "plus", "r")
         await d.until(lambda: d.step > 2)
-        assert "▶" in d.text()
+        assert "steps/s" in d.text()
         await d.press("r")
         step = d.step
         assert step > 2
         await d.pilot.pause(0.2)
-        assert d.step == step and "▶ " not in d.text()
+        assert d.step == step and "steps/s" not in d.text()
         for key in ("u", "space"):  # whoever goes back wants to look at it
             await d.press("r", key)
-            assert "▶ " not in d.text()
+            assert "steps/s" not in d.text()
 
 
 @on_screen
 async def test_an_idle_run_goes_on_with_the_next_request() -> None:
-    async with playing("broadcast/cbcast") as d:
+    async with playing("broadcast/best_effort_broadcast") as d:
         await d.press("plus", "plus", "plus", "r")
         await d.until(lambda: "▶ idle" in d.text())
         step = d.step
