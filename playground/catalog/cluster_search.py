@@ -48,9 +48,14 @@ def search_on(
     """`distribute.search` of a protocol, which workers load by its name."""
     from playground.search.cluster.distribute import search
 
-    load_it = partial(load, protocol.place, _digest(protocol.module))
+    load_it = loader(protocol)
     homes = [protocol.module]
     return search(cluster, start, properties, faults, bounds, load=load_it, homes=homes, **how)
+
+
+def loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
+    """Return a picklable function that loads this version of a protocol on a worker."""
+    return partial(load, protocol.place, _digest(protocol.module))
 
 
 def load(place: str, digest: bytes) -> dict[str, ModuleType]:

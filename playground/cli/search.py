@@ -2,33 +2,25 @@
 
 from __future__ import annotations
 
-import os
 import sys
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager, redirect_stdout
-from dataclasses import replace
+from contextlib import redirect_stdout
 from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from playground.catalog.settings import settings
 from playground.cli import search_options as options
+from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
 from playground.cli.open_tui import Sets
-from playground.cli.out import emit, error, is_terminal, say
+from playground.cli.out import emit, say
 from playground.cli.simulate import Asks, by_role
 from playground.text.english import listed
 from playground.text.errors import BadInput
 from playground.text.numbers import fraction, is_count
-from playground.text.writing import protect
 from playground.values import Map
 
 if TYPE_CHECKING:
-    from playground.core import Ask
-    from playground.protocol import Model
     from playground.search.result import Progress
-    from playground.session.session import Session
-    from playground.session_search.failing_run import FailingRun
     from playground.session_search.find import SearchOutcome
     from playground.session_search.search_options import SearchOptions
 
@@ -81,13 +73,11 @@ def command(
     from playground.search.result import Bounds
     from playground.session_search.failing_run import FailingRun
     from playground.session_search.find import hunt
-    from playground.session_search.save_run import is_saved_run, keep
+    from playground.session_search.save_run import keep
     from playground.session_search.search_options import SearchOptions
 
-    _refuse(time, save)
-    if save is not None and not force:
-        protect(save, is_saved_run, "a run saved by a search")
-    session, asked = _start(target, set_ or [], ask or [], until, auth)
+    shared.check_options(time, save, force)
+    session, asked = shared.starting_point(target, set_ or [], ask or [], until, auth)
     quarry = SearchOptions(
         properties=tuple(property_ or ()),
         asks=asked,
@@ -112,10 +102,13 @@ def command(
     if session.world.time is None and (grain or horizon):
         raise BadInput(f"{target}: no time passes in this model; leave out --horizon and --grain")
     try:
-        with _progress() as progress, redirect_stdout(sys.stderr):  # what a protocol prints
+        with (
+            shared.progress_line(_line) as progress,
+            redirect_stdout(sys.stderr),
+        ):  # what a protocol prints
             found = hunt(session, quarry, progress)
     except FailingRun as trouble:
-        return _tell_trouble(trouble, save)
+        return shared.print_exception(trouble, save)
     if save is not None and found.result.violation:
         with redirect_stdout(sys.stderr):
             keep(found, save)
@@ -128,62 +121,6 @@ def command(
     if found.result.stopped == "interrupt":
         return 130
     return int(found.result.violation is not None)
-
-
-def _refuse(time: float, save: Path | None) -> None:
-    """What would come to light only after the search."""
-    if time != time:
-        raise BadInput("--time should be a number of seconds, not nan")
-    if save is not None and save.suffix.lower() not in (".toml", ".py"):
-        raise BadInput(f"--save takes a .toml or .py file, not {save}")
-    if save is not None and not save.absolute().parent.is_dir():
-        raise BadInput(f"{save} can't be written: there is no folder {save.parent}")
-    if save is not None and (save.is_dir() or not os.access(save.absolute().parent, os.W_OK)):
-        raise BadInput(f"{save} can't be written; choose another file")
-
-
-def _start(
-    target: str, sets: list[str], lines: list[str], until: int, auth: str
-) -> tuple[Session, tuple[Ask, ...]]:
-    """Where to search from, and what may be asked then."""
-    from playground.catalog import catalog, scenario, scenarios
-    from playground.scripts.playback import Playback
-    from playground.session.session import Session
-    from playground.session_search.search_inputs import asks, asks_left
-
-    if not scenarios.exists(target):
-        if until:
-            raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
-        protocol = catalog.load(target)
-        session = Session(protocol, settings(sets))
-        if auth:
-            session = Session(protocol, session.setup, _with_auth(session, auth))
-        return session, asks(session, lines)
-    if auth:
-        raise BadInput(f"{target} is a scenario and has its own model; leave out --auth")
-    if sets:
-        raise BadInput(f"{target} is a scenario and has its own setup; leave out --set")
-    playback = Playback(scenario.load(scenarios.find(target)))
-    if until > playback.total:
-        raise BadInput(f"{target} has only {playback.total} steps, so there is no step {until}")
-    for _ in playback.play(until):
-        pass
-    asked = asks(playback.session, lines) if lines else asks_left(playback)
-    return playback.session, asked
-
-
-def _with_auth(session: Session, given: str) -> Model:
-    """The model of the protocol with other channels.  If these are worse than what it needs, it
-    promises nothing that depends on them."""
-    from playground.protocol.model import AUTHS
-
-    model = session.world.rules.model
-    known = next((auth for auth in AUTHS if auth == given), None)
-    if known is None:
-        raise BadInput(f"--auth should be one of {', '.join(AUTHS)}, not {given!r}")
-    worse = AUTHS.index(known) < AUTHS.index(model.auth)
-    lost = tuple(p.name for p in session.properties if worse and "auth" in p.needs)
-    return replace(model, auth=known, gives_up=(*model.gives_up, *lost))
 
 
 def _traitors(given: str) -> int | Map[str, int] | tuple[str, ...]:
@@ -218,25 +155,6 @@ def _span(option: str, given: str) -> Fraction:
     if span <= 0:
         raise BadInput(f"{option} should be an amount of time, not {given!r}")
     return span
-
-
-@contextmanager
-def _progress() -> Iterator[Callable[[Progress], None]]:
-    """A line on stderr, if somebody is there to see it."""
-    if not is_terminal(sys.stderr):
-        yield lambda _: None
-        return
-    from rich.console import Console
-    from rich.progress import Progress as Bar
-    from rich.progress import SpinnerColumn, TextColumn, TimeElapsedColumn
-
-    bar = Bar(
-        SpinnerColumn(), TextColumn("{task.description}"), TimeElapsedColumn(),
-        console=Console(stderr=True), transient=True,
-    )  # fmt: skip
-    with bar:
-        task = bar.add_task("")
-        yield lambda p: bar.update(task, description=_line(p))
 
 
 def _line(p: Progress) -> str:
@@ -353,34 +271,10 @@ def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
     kind = KINDS[broken.minimal]
     if found.trace:
         say(f"{kind}:")
-        _tell_run(found.trace, found.sentences)
+        shared.print_run(found.trace, found.sentences)
     else:
         say("It is so from the beginning.")
-    if save is not None:
-        confirms = f"playground play {save}" if save.suffix.lower() != ".py" else f"pytest {save}"
-        say()
-        say(f"Saved as {save}; {confirms} shows it again.")
-
-
-def _tell_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
-    for n, line in enumerate(lines, 1):
-        say(f"{n:3}. {line}", indent=1, hang=5)
-        if n <= len(sentences):
-            say(sentences[n - 1], "dim", indent=6)
-
-
-def _tell_trouble(trouble: FailingRun, save: Path | None) -> int:
-    """A handler raised: that is nothing to be judged, but there is a way there."""
-    from playground.session_search.save_run import keep_trouble
-
-    status = error(str(trouble), 2)
-    with redirect_stdout(sys.stderr):
-        say("The run that leads to it:")
-        _tell_run(trouble.trace, trouble.sentences)
-        if save is not None:
-            keep_trouble(trouble, save)
-            say(f"Saved as {save}, up to the last step; playground {save} opens it.")
-    return status
+    shared.print_saved(save)
 
 
 def _tell_untried(found: SearchOutcome) -> None:

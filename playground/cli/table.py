@@ -28,6 +28,7 @@ COMMANDS = {
     "search": CommandEntry(
         "search:command", "Try everything that may happen, and find what breaks."
     ),
+    "fuzz": CommandEntry("fuzz:command", "Find bugs in random runs with every allowed fault."),
     "compare": CommandEntry(
         "compare:command", "Play one script on several protocols side by side."
     ),

@@ -26,6 +26,11 @@ BACKLOG = 2
 """Messages per node that arrive from a backlog between two timers."""
 
 
+def needs_perfect_detector(properties: Iterable[Property]) -> bool:
+    """Safety that rests on synchrony needs a detector that never suspects a running node."""
+    return any(p.kind != "eventually" and "synchrony" in p.needs for p in properties)
+
+
 class LiveSchedule:
     """Keeps healthy leaders, and replaces those that are missing, crashed or partitioned.
 
@@ -41,9 +46,7 @@ class LiveSchedule:
         self._enough = enough
         self.seed = seed
         self._messages = FairSchedule(seed)
-        # Safety that rests on synchrony needs a perfect detector, which never suspects a node that
-        # is merely unreachable.
-        self._perfect = any(p.kind != "eventually" and "synchrony" in p.needs for p in properties)
+        self._perfect = needs_perfect_detector(properties)
         self._settled: tuple[object, ...] = ()  # the oracles have nothing to add in this situation
 
     def next(self, state: State) -> SessionAction | None:

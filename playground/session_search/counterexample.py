@@ -18,6 +18,7 @@ from playground.core import (
     Envelope,
     Fire,
     Forge,
+    Heal,
     Recover,
     SetClock,
     Tick,
@@ -91,7 +92,7 @@ def spelled(session: Session, action: Action) -> str:
             return f"{type(action).__name__.lower()} {_flight(session, e).name}"
         case Ask() | Fire() | Crash() | Recover() | Forge() | Tick():
             return spell(session.state, action)
-        case Corrupt() | Cut() | Elapse() | SetClock():
+        case Corrupt() | Cut() | Heal() | Elapse() | SetClock():
             return spell(session.state, action)
     raise BadInput(f"a session can't follow {text(action)}")
 

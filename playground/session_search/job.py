@@ -14,26 +14,21 @@ import struct
 import sys
 import threading
 import time
-from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
 from queue import SimpleQueue
 from typing import Any, BinaryIO, Literal, NamedTuple
 
 from playground.catalog import catalog
 from playground.catalog.catalog import ProtocolFile
 from playground.core import Ask
-from playground.protocol import Model
 from playground.search.result import Progress
-from playground.session.history import History
 from playground.session.session import Session
-from playground.session.state import State
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.find import valence as find_valence
 from playground.session_search.search_report import SearchReport, answer, troubled, valence
 from playground.session_search.search_request import pursue, read
+from playground.session_search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.text.errors import BadInput
-from playground.values import replace
 
 LENGTH = struct.Struct(">I")
 
@@ -43,29 +38,6 @@ PACE = 0.2
 COMMAND = (
     "import sys; sys.path[:] = sys.argv[1:]; import playground.session_search.job as j; j.serve()"
 )
-
-
-@dataclass(frozen=True)
-class SessionSnapshot:
-    """A moment of a session, for another process.
-
-    protocol  the name by which it is found from any folder
-    state     pickled, with what may still be asked: to read it the protocol must be loaded
-    """
-
-    protocol: str
-    setup: Mapping[str, Any]
-    model: Model
-    state: bytes
-
-    @classmethod
-    def of(cls, session: Session, asks: tuple[Ask, ...] = ()) -> SessionSnapshot:
-        """Raises BadInput if it can't go to another process."""
-        try:
-            state = pickle.dumps((session.state, asks))
-        except (pickle.PicklingError, AttributeError, TypeError) as error:
-            raise BadInput(f"this can't be searched in the background: {error}") from error
-        return cls(session.protocol.place, session.setup, session.world.rules.model, state)
 
 
 class SearchTask(NamedTuple):
@@ -121,20 +93,7 @@ class Searcher:
         name = moment.protocol
         if name not in self._protocols:
             self._protocols[name] = catalog.load(name).whole()
-        session = Session(self._protocols[name], moment.setup, moment.model)
-        state, asks = pickle.loads(moment.state)
-        session.history = History(_as_start(state), session.monitor)
-        return session, asks
-
-
-def _as_start(state: State) -> State:
-    """The same moment as the first one of a history: what has happened was before."""
-    return replace(
-        state,
-        step=0,
-        outside=tuple(replace(o, step=0) for o in state.outside),
-        broken=tuple(replace(b, step=0) for b in state.broken),
-    )
+        return moment.restore(self._protocols[name])
 
 
 def serve() -> None:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from pathlib import Path
 
 from playground.scripts.save import script, seen_from, write
+from playground.session.session import Session
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.find import SearchOutcome
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
 
-_TEST = '''"""Found by `playground search`: {why}."""
+_TEST = '''"""Found by `playground {command}`: {why}."""
 
 from playground.testing import load, replay
 
@@ -23,10 +25,10 @@ def test_{name}_survives_this_run() -> None:
     assert run.refused or {claim}  # a run that is refused is no longer possible
 '''
 
-_NO_BUG = "{name!r} not in run.bugs"
+NO_BUG = "{name!r} not in run.bugs"
 """What is mended may say more, which then comes too late: so it may break outside the model."""
 
-_HOLDS = 'run.verdicts[{name!r}] != "violated"'
+HOLDS = 'run.verdicts[{name!r}] != "violated"'
 
 _HOPEFUL = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
 """The run is one after which a goal is out of reach."""
@@ -38,17 +40,30 @@ def as_test(found: SearchOutcome, path: Path) -> str:
     broken = found.result.violation
     if broken is None:
         raise BadInput("the search has found no run to save")
-    session = found.session
-    if session.world.rules.model != session.protocol.model(session.nodes):
-        raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
-    lines = [*script(session), *found.trace]
-    run = "[\n" + "".join(f"    {line!r},\n" for line in lines) + "]"
     name = broken.property.name
-    claim = _NO_BUG if found.bug else _HOLDS
+    claim = NO_BUG if found.bug else HOLDS
     if broken.property.kind == "eventually":
         claim = _HOPEFUL
+    return regression_test(found.session, found.trace, name, broken.why(), claim, path, "search")
+
+
+def regression_test(
+    session: Session,
+    trace: Sequence[str],
+    name: str,
+    why: str,
+    claim: str,
+    path: Path,
+    command: str,
+) -> str:
+    """Return a test that replays a trace from this session and asserts a claim about a property."""
+    if session.world.rules.model != session.protocol.model(session.nodes):
+        raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
+    lines = [*script(session), *trace]
+    run = "[\n" + "".join(f"    {line!r},\n" for line in lines) + "]"
     return _TEST.format(
-        why=re.sub(r'["\\]', "'", broken.why()),
+        command=command,
+        why=re.sub(r'["\\]', "'", why),
         run=run,
         name=name,
         claim=claim.format(name=name),
@@ -61,7 +76,7 @@ def is_saved_run(source: str) -> bool:
     """Recognize what `keep` or `keep_trouble` wrote, unless it has become something more."""
     if source.startswith(_TEST.partition("{")[0]):
         return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
-    head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by a search:|Then) '
+    head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
     return bool(re.match(head, source)) and "[challenge]" not in source
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 
 from playground.core import Action, Deliver, NotEnabled, World, perform, undeliverable
 from playground.core.assumptions import breaches
@@ -22,17 +22,29 @@ def shrinking(
     if run is None:
         return
     yield run
+    yield from reductions(run, lambda rest: breaking(start, rest, broken, allowed))
+
+
+def reductions(
+    run: tuple[Action, ...], failing: Callable[[Sequence[Action]], tuple[Action, ...] | None]
+) -> Iterator[tuple[Action, ...]]:
+    """Yield ever shorter runs by delta debugging, until no single action can be removed.
+
+    `failing` returns the part of a candidate that can be taken and still fails, or None.  Late
+    actions are removed first, because fewer others depend on them.
+    """
     size = max(len(run) // 2, 1)
     while True:
-        shorter = _without_some(start, run, broken, size, allowed)
-        if shorter is not None:
-            run = shorter
-            yield run
-            size = min(size, max(len(run) // 2, 1))
-        elif size == 1:
+        end = length = len(run)
+        while end > 0:
+            begin = max(end - size, 0)
+            shorter = failing((*run[:begin], *run[end:]))
+            if shorter is not None:
+                yield (run := shorter)
+            end = min(begin, len(run))
+        if size == 1 and len(run) == length:
             return
-        else:
-            size //= 2
+        size = max(min(size, len(run)) // 2, 1)
 
 
 def breaking(
@@ -66,23 +78,6 @@ def _left(start: World, actions: Iterable[Action]) -> set[Assumption]:
         left |= {breach.assumption for breach in breaches(world, action, after)}
         world = after.world
     return left
-
-
-def _without_some(
-    start: World,
-    run: tuple[Action, ...],
-    broken: Property,
-    size: int,
-    allowed: Container[Assumption],
-) -> tuple[Action, ...] | None:
-    """The run without some `size` actions in a row and what they caused; None if it needs all.
-    The last ones are tried first: they have caused least."""
-    for at in range(len(run) - size, -size, -size):
-        rest = (*run[: max(at, 0)], *run[at + size :])
-        shorter = breaking(start, rest, broken, allowed)
-        if shorter is not None and len(shorter) < len(run):
-            return shorter
-    return None
 
 
 def _after(world: World, action: Action, allowed: Container[Assumption]) -> World | None:

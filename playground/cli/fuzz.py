@@ -1,0 +1,119 @@
+"""playground fuzz"""
+
+from __future__ import annotations
+
+import os
+import sys
+from contextlib import redirect_stdout
+from math import inf
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from playground.cli import search_options as options
+from playground.cli import search_shared as shared
+from playground.cli.listing import JSON
+from playground.cli.open_tui import Sets
+from playground.cli.out import emit, say
+from playground.text.english import listed
+from playground.text.errors import BadInput
+
+if TYPE_CHECKING:
+    from playground.session_search.fuzz.result import FuzzResult
+
+DEFAULT_JOBS = 8
+"""Processes that are started without --jobs, at most: each has a cache of its own."""
+
+Asks = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--ask",
+        metavar="'NODE INPUT'",
+        help="Use exactly these inputs, once each, instead of the varied workload. Repeatable.",
+    ),
+]
+Steps = Annotated[int | None, typer.Option(min=1, metavar="N", help="Stop after about N steps.")]
+Seed = Annotated[int, typer.Option(min=0, metavar="N", help="The same seed gives the same runs.")]
+Jobs = Annotated[
+    int | None,
+    typer.Option(
+        min=1,
+        max=256,
+        metavar="N",
+        help=f"Processes. By default one per core, up to {DEFAULT_JOBS}.",
+    ),
+]
+
+
+def command(
+    target: options.Target,
+    set_: Sets = None,
+    ask: Asks = None,
+    until: options.Until = 0,
+    property_: options.Properties = None,
+    time: options.Seconds = 20.0,
+    steps: Steps = None,
+    seed: Seed = 0,
+    jobs: Jobs = None,
+    cluster: options.Cluster = "",
+    save: options.Save = None,
+    as_json: JSON = False,
+    force: options.Force = False,
+) -> int:
+    """Look for safety and liveness bugs in random runs with every fault that the model allows.
+
+    A failing run is shrunk and confirmed by replay. Exits with 0 if nothing breaks, with 1 if
+    something does, and with 2 on bad input or if a handler raises an exception.
+    """
+    from playground.session_search.failing_run import FailingRun
+    from playground.session_search.fuzz.campaign import Budget, fuzz
+    from playground.session_search.fuzz.planning import Scope
+
+    shared.check_options(time, save, force)
+    if jobs and cluster:
+        raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
+    budget = Budget(time, steps or inf, jobs or min(_cores(), DEFAULT_JOBS), cluster)
+    try:
+        with shared.progress_line(str) as progress, redirect_stdout(sys.stderr):
+            session, asked = shared.starting_point(target, set_ or [], ask or [], until, "")
+            scope = Scope(asked, not ask, tuple(property_ or ()), seed)
+            result = fuzz(session, scope, budget, progress)
+            if save is not None and result.violation:
+                result.save(save)
+    except FailingRun as failing:
+        return shared.print_exception(failing, save)
+    if as_json:
+        emit(result.report())
+    else:
+        _print(result, save)
+    return 130 if result.stopped == "interrupt" else int(result.violation is not None)
+
+
+def _cores() -> int:
+    affinity = getattr(os, "sched_getaffinity", None)
+    return len(affinity(0)) if affinity else os.cpu_count() or 1
+
+
+def _print(result: FuzzResult, save: Path | None) -> None:
+    faults = f" with {listed(result.faults)}" if result.faults else ""
+    say(f"{result.session.protocol.name}, random runs{faults}.", "bold")
+    say(result.summary())
+    say()
+    found = result.violation
+    if found is None:
+        interrupted = "Interrupted. " if result.stopped == "interrupt" else ""
+        say(
+            f"{interrupted}No violation found. Random runs do not prove that there is none.", "warn"
+        )
+        for sentence in result.coverage():
+            say(sentence, hang=2)
+        return
+    say(found.headline(), "bad" if found.blame.bug else "warn")
+    say(found.assessment())
+    if found.trace:
+        say(f"Counterexample, {'' if found.minimal else 'partly '}shrunk and confirmed by replay:")
+        shared.print_run(found.trace, found.sentences)
+    else:
+        say("This is already the case in the starting state.")
+    shared.print_saved(save)

@@ -1,0 +1,131 @@
+"""What `playground search` and `playground fuzz` share."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, redirect_stdout
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, TypeVar
+
+from playground.catalog.settings import settings
+from playground.cli.out import error, is_terminal, say
+from playground.text.errors import BadInput
+from playground.text.writing import protect
+
+if TYPE_CHECKING:
+    from playground.core import Ask
+    from playground.protocol import Model
+    from playground.session.session import Session
+    from playground.session_search.failing_run import FailingRun
+
+P = TypeVar("P")
+
+
+def check_options(time: float, save: Path | None, force: bool) -> None:
+    """Refuse now what would otherwise fail only after the search."""
+    from playground.session_search.save_run import is_saved_run
+
+    if time != time:
+        raise BadInput("--time should be a number of seconds, not nan")
+    if save is not None and save.suffix.lower() not in (".toml", ".py"):
+        raise BadInput(f"--save takes a .toml or .py file, not {save}")
+    if save is not None and not save.absolute().parent.is_dir():
+        raise BadInput(f"{save} can't be written: there is no folder {save.parent}")
+    if save is not None and (save.is_dir() or not os.access(save.absolute().parent, os.W_OK)):
+        raise BadInput(f"{save} can't be written; choose another file")
+    if save is not None and not force:
+        protect(save, is_saved_run, "a run saved by a search")
+
+
+def starting_point(
+    target: str, sets: list[str], lines: list[str], until: int, auth: str
+) -> tuple[Session, tuple[Ask, ...]]:
+    """Where to search from, and what may be asked then."""
+    from playground.catalog import catalog, scenario, scenarios
+    from playground.scripts.playback import Playback
+    from playground.session.session import Session
+    from playground.session_search.search_inputs import asks, asks_left
+
+    if not scenarios.exists(target):
+        if until:
+            raise BadInput(f"{target} is a protocol and has no steps; leave out --until")
+        protocol = catalog.load(target)
+        session = Session(protocol, settings(sets))
+        if auth:
+            session = Session(protocol, session.setup, _with_auth(session, auth))
+        return session, asks(session, lines)
+    if auth:
+        raise BadInput(f"{target} is a scenario and has its own model; leave out --auth")
+    if sets:
+        raise BadInput(f"{target} is a scenario and has its own setup; leave out --set")
+    playback = Playback(scenario.load(scenarios.find(target)))
+    if until > playback.total:
+        raise BadInput(f"{target} has only {playback.total} steps, so there is no step {until}")
+    for _ in playback.play(until):
+        pass
+    asked = asks(playback.session, lines) if lines else asks_left(playback)
+    return playback.session, asked
+
+
+def _with_auth(session: Session, given: str) -> Model:
+    """The model of the protocol with other channels.  If these are worse than what it needs, it
+    promises nothing that depends on them."""
+    from playground.protocol.model import AUTHS
+
+    model = session.world.rules.model
+    known = next((auth for auth in AUTHS if auth == given), None)
+    if known is None:
+        raise BadInput(f"--auth should be one of {', '.join(AUTHS)}, not {given!r}")
+    worse = AUTHS.index(known) < AUTHS.index(model.auth)
+    lost = tuple(p.name for p in session.properties if worse and "auth" in p.needs)
+    return replace(model, auth=known, gives_up=(*model.gives_up, *lost))
+
+
+@contextmanager
+def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]:
+    """A line on stderr, if somebody is there to see it."""
+    if not is_terminal(sys.stderr):
+        yield lambda _: None
+        return
+    from rich.console import Console
+    from rich.progress import Progress as Bar
+    from rich.progress import SpinnerColumn, TextColumn, TimeElapsedColumn
+
+    bar = Bar(
+        SpinnerColumn(), TextColumn("{task.description}"), TimeElapsedColumn(),
+        console=Console(stderr=True), transient=True,
+    )  # fmt: skip
+    with bar:
+        task = bar.add_task("")
+        yield lambda p: bar.update(task, description=describe(p))
+
+
+def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
+    for n, line in enumerate(lines, 1):
+        say(f"{n:3}. {line}", indent=1, hang=5)
+        if n <= len(sentences):
+            say(sentences[n - 1], "dim", indent=6)
+
+
+def print_exception(trouble: FailingRun, save: Path | None) -> int:
+    """A handler raised: that is nothing to be judged, but there is a way there."""
+    from playground.session_search.save_run import keep_trouble
+
+    status = error(str(trouble), 2)
+    with redirect_stdout(sys.stderr):
+        say("The run that leads to it:")
+        print_run(trouble.trace, trouble.sentences)
+        if save is not None:
+            keep_trouble(trouble, save)
+            say(f"Saved as {save}, up to the last step; playground {save} opens it.")
+    return status
+
+
+def print_saved(save: Path | None) -> None:
+    if save is not None:
+        confirms = f"playground play {save}" if save.suffix.lower() != ".py" else f"pytest {save}"
+        say()
+        say(f"Saved as {save}; {confirms} shows it again.")

@@ -1,0 +1,15 @@
+"""Random runs, for `playground fuzz` and `search --walks`.
+
+run          the runner: applies one chosen action at a time
+checker      checks safety properties along a run
+plan         what the fuzzer may do to a protocol
+limits       which actions stay inside the model
+inputs       the workload, repeated and varied
+traitors     what Byzantine nodes send
+adversary    the moves that strategies are made of
+strategies   the portfolio
+corpus       runs that ended in rare states
+convergence  continues a run without faults, towards its goals
+fuzzer       numbered batches of runs
+shrinker     shortens a run that failed
+"""

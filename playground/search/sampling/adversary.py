@@ -1,0 +1,284 @@
+"""The moves that strategies are made of.  A move that the model forbids does nothing.
+
+Partitions need no action of their own: a message that is not delivered stays in flight.  Where a
+round or a delay bound forbids that, it is delivered or lost just before time passes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+from typing import NamedTuple
+
+from playground.core import (
+    Action,
+    Ask,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Elapse,
+    Envelope,
+    Forge,
+    HandlerFailed,
+    Recover,
+    SetClock,
+    Tick,
+)
+from playground.protocol import Instant, Pid
+from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.membership import NewView
+from playground.search.errors import Raised
+from playground.search.sampling.inputs import Request
+from playground.search.sampling.limits import Limits
+from playground.search.sampling.run import Run, node_of
+from playground.search.sampling.traitors import improvised
+
+ENDLESS = 300
+"""Choices in a row, or batches of messages in one round, after which a run moves on."""
+
+
+class Rates(NamedTuple):
+    """Probabilities that hold for one run.
+
+    crash_point  that a step ends in a crash
+    reboot       that a crashed node recovers at once
+    loss         that a message which cannot be delayed any longer is lost
+    improvise    that a lie is made from the run and not taken from the prepared ones
+    """
+
+    duplicate: float = 0
+    crash_point: float = 0
+    reboot: float = 0
+    loss: float = 0
+    improvise: float = 0
+
+    @classmethod
+    def draw(cls, random: Random) -> Rates:
+        return cls(
+            duplicate=random.choice((0, 0, 0.3)),
+            crash_point=random.choice((0, 0, 0, 0, 0.03, 0.2)),
+            reboot=random.choice((1, 1, 0.5)),
+            loss=random.choice((0.1, 0.5, 0.9)),
+            improvise=random.choice((0, 0.3, 0.9)),
+        )
+
+
+class Adversary:
+    """Drives one run.
+
+    fresh     messages that the strategy has neither delivered nor delayed yet
+    unasked   what is left of the workload
+    requests  further inputs, of which `quota` may be drawn; `serial` counts those drawn
+    """
+
+    def __init__(self, run: Run, limits: Limits, random: Random) -> None:
+        self.run, self.limits, self.random = run, limits, random
+        self.rates = Rates()
+        self.fresh = list(run.network)
+        self.unasked = list(limits.plan.inputs.workload)
+        self.requests: Sequence[Request] = ()
+        self.quota = self.serial = 0
+
+    def fork(self) -> Adversary:
+        other = Adversary(self.run.fork(), self.limits, self.random)
+        other.fresh, other.unasked = self.fresh[:], self.unasked[:]
+        other.requests, other.quota, other.serial = self.requests, self.quota, self.serial
+        return other
+
+    def attempt(self, action: Action) -> bool:
+        allowed = self.limits.allows(self.run, action)
+        if allowed:
+            self.fresh += self.run.apply(action)
+        return allowed
+
+    def event(self, action: Action) -> bool:
+        """Let a node handle an event, and perhaps crash in the middle of it."""
+        if not self.limits.allows(self.run, action):
+            return False
+        pid = node_of(action)
+        crashes = self.random.random() < self.rates.crash_point and self._cut_short(pid, action)
+        self.fresh += self.run.apply(action)
+        if crashes:
+            self._after_crash(pid)
+        self.choose(pid)
+        return True
+
+    def _cut_short(self, pid: Pid, action: Action) -> bool:
+        effects = self.run.reaction(pid, action).effects
+        return effects > 0 and self.attempt(Crash(pid, self.random.randint(1, effects)))
+
+    def choose(self, pid: Pid) -> None:
+        """Decide the open choices of a node."""
+        for _ in range(ENDLESS):
+            options = self.run.agenda(pid).options
+            if not (options and self.attempt(self.random.choice(options))):
+                return
+
+    # ---- messages
+
+    def take_fresh(self) -> Envelope:
+        return self.fresh.pop(self.random.randrange(len(self.fresh)))
+
+    def deliver(self, envelope: Envelope) -> bool:
+        """Deliver a message; on a FIFO link, after those ahead of it."""
+        run = self.run
+        while run.model.fifo and envelope in run.network and run.head(envelope) != envelope:
+            if not self._deliver_or_lose(run.head(envelope)):
+                return False
+        duplicate = self.random.random() < self.rates.duplicate
+        if duplicate and self.attempt(Duplicate(envelope)) and self.random.random() < 0.7:
+            self.fresh.pop()
+        return self.event(Deliver(envelope))
+
+    def deliver_delayed(self, side: Sequence[Pid]) -> None:
+        if delayed := [e for e in self.run.network if e.dst in side]:
+            self.deliver(self.random.choice(delayed))
+
+    def release(self, side: Sequence[Pid]) -> None:
+        """Give the delayed messages to these nodes another chance, as when a partition heals."""
+        self.fresh = [e for e in self.run.network if e.dst in side]
+
+    def _deliver_or_lose(self, envelope: Envelope) -> bool:
+        lost = self.random.random() < self.rates.loss and self.attempt(Drop(envelope))
+        return lost or self.event(Deliver(envelope))
+
+    def _flush(self, sent_by: Instant | None = None) -> None:
+        """Deliver or lose the messages that were sent by this time, or all."""
+        for _ in range(ENDLESS):
+            due = [
+                e for e in self.run.network if sent_by is None or e.at is None or e.at <= sent_by
+            ]
+            self.random.shuffle(due)
+            if not sum(map(self._deliver_or_lose, due[:ENDLESS])):
+                return
+
+    def lie(self, side: Sequence[Pid]) -> None:
+        run, random = self.run, self.random
+        if not run.corrupt:
+            return
+        prepared = self.limits.plan.forgeries(run.corrupt)
+        improvise = not prepared or random.random() < self.rates.improvise
+        lie = improvised(run, side, random) if improvise else random.choice(prepared)
+        if lie and lie.dst in side and self.attempt(Forge(lie)):
+            self.deliver(self.fresh.pop())
+
+    # ---- time
+
+    def timeout(self, side: Sequence[Pid]) -> None:
+        """Fire a timer, end the round, or let time pass."""
+        run = self.run
+        if run.now is not None:
+            self._pass_time(side)
+            return
+        timers = [fire for pid in side for fire in run.timers(pid)]
+        if run.model.timing == "rounds" and (not timers or self.random.random() < 0.5):
+            self._end_round()
+        elif timers:
+            self.event(self.random.choice(timers))
+
+    def _end_round(self) -> None:
+        self._flush()
+        if not self.run.enabled(Tick()):
+            return
+        pid = self.random.choice(self.run.pids)
+        unlucky = pid not in self.run.down and self.random.random() < 3 * self.rates.crash_point
+        crashes = unlucky and self._cut_short(pid, Tick())
+        self.fresh = list(self.run.apply(Tick()))
+        if crashes:
+            self._after_crash(pid)
+        for pid in self.run.pids:
+            self.choose(pid)
+
+    def _pass_time(self, side: Sequence[Pid]) -> None:
+        """Without a delay bound, the nodes outside `side` are paused: their timers fire late."""
+        run, delay = self.run, self.run.model.delay
+        assert run.now is not None
+        if delay is not None:
+            side = run.pids
+            self._flush(run.now - delay)
+        if not any(map(run.timers, side)):
+            due = run.until_due()
+            by = Instant(1) if due is None else due
+            if self.random.random() < 0.15 and by.denominator < 100:
+                by /= 2
+            if by:
+                self.attempt(Elapse(by))
+        timers = [fire for pid in side for fire in run.timers(pid)]
+        self.random.shuffle(timers)
+        for fire in timers:
+            self.event(fire)
+
+    def drift(self, side: Sequence[Pid]) -> None:
+        if self.run.now is not None and (drift := self.run.model.drift):
+            rate = 1 + self.random.choice((-drift, drift))
+            self.attempt(SetClock(self.random.choice(side), rate))
+
+    # ---- nodes
+
+    def crash(self, side: Sequence[Pid]) -> None:
+        """Crash a node, or recover one."""
+        if self.run.down and self.run.model.recovery and self.random.random() < 0.7:
+            self.recover(self.random.choice(sorted(self.run.down)))
+        elif self.attempt(Crash(pid := self.random.choice(side))):
+            self._after_crash(pid)
+
+    def _after_crash(self, pid: Pid) -> None:
+        if self.random.random() < self.rates.reboot:
+            self.recover(pid)
+
+    def recover(self, pid: Pid) -> None:
+        if self.attempt(Recover(pid)):
+            self.choose(pid)
+
+    def oracle(self, side: Sequence[Pid]) -> None:
+        """Report a leader, a suspicion or a new view to one node or to all of a side."""
+        run, random = self.run, self.random
+        kind, takers = random.choice(list(self.limits.takers.items()))
+        informed = [pid for pid in takers if pid in side]
+        if not informed:
+            return
+        missing = [pid for pid in takers if pid in run.down or pid not in side]
+        who = random.choice(missing or takers) if kind is Accuse else random.choice(informed)
+        reports = Appoint(who), Accuse(who), Clear(who), NewView(tuple(run.up()))
+        report = next(each for each in reports if type(each) is kind)
+        if kind is not NewView and random.random() < 0.5:
+            informed = [who if kind is Appoint else random.choice(informed)]
+        for pid in informed:
+            self.event(Ask(pid, report))
+
+    # ---- inputs
+
+    def ask(self, side: Sequence[Pid]) -> None:
+        """Give a node its next input, one of the workload, or a new one."""
+        run = self.run
+        idle = [pid for pid in side if run.body(pid).program is None]
+        options: list[Ask | Request] = [ask for pid in side if (ask := run.next_input(pid))]
+        options += [ask for ask in self.unasked if ask.pid in idle]
+        if self.serial < self.quota and (not options or self.random.random() < 0.6):
+            options += [request for request in self.requests if request.pid in idle]
+        if options:
+            chosen = self.random.choice(options)
+            if isinstance(chosen, Request):
+                self.request(chosen)
+            elif self.event(chosen) and chosen in self.unasked:
+                self.unasked.remove(chosen)
+
+    def ask_workload(self) -> None:
+        self.unasked = [ask for ask in self.unasked if not self.event(ask)]
+
+    def request(self, request: Request) -> None:
+        """Make up an input.  Its class or its handler may refuse it with a ValueError."""
+        try:
+            ask = request.draw(self.random, self.serial)
+            if not (self.limits.allows(self.run, ask) and self.run.has_effect(ask)):
+                return
+        except ValueError:
+            return
+        except Raised as raised:
+            failed = raised.__cause__
+            if isinstance(failed, HandlerFailed) and isinstance(failed.cause, ValueError):
+                return
+            raise
+        self.serial += len(request.templates)
+        self.event(ask)

@@ -1,0 +1,136 @@
+"""Continues a run without faults, to see whether it still reaches its goals.
+
+This is a fast filter with timers in random order.  A goal that it misses is only a suspect, which
+the live schedule has to miss as well.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from random import Random
+from typing import NamedTuple
+
+from playground.core import Action, Ask, Deliver
+from playground.protocol import Input, Pid, Property
+from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.membership import NewView
+from playground.protocol.replies import is_one_at_a_time
+from playground.search.sampling.adversary import Adversary
+from playground.search.sampling.inputs import Request
+from playground.search.sampling.limits import Limits
+from playground.search.sampling.run import Run
+
+STEPS = 600
+"""Steps that a run gets to reach its goals after each round of requests."""
+
+QUIET = 30
+"""Timeouts in a row that change no node, after which waiting is pointless."""
+
+RETRIES = 2
+"""Rounds of new requests after the first.  A request may be lost by design, as when it is
+forwarded to a former leader."""
+
+SERIAL = 20
+"""Where the values of new requests start, beyond those used while there were faults."""
+
+
+class Stall(NamedTuple):
+    """A goal that a run did not reach.
+
+    faulty    the run until the faults stopped, with the final recoveries
+    requests  the rounds of inputs that followed
+    """
+
+    goal: Property
+    faulty: tuple[Action, ...]
+    requests: tuple[tuple[Ask, ...], ...]
+
+
+def stall(run: Run, limits: Limits) -> Stall | None:
+    """Stop the faults and return a goal that stays unreached.  The result depends on the run alone,
+    so the shrinker can repeat it."""
+    if any(run.body(pid).fuse is not None for pid in run.pids):
+        return None
+    adversary = Adversary(run, limits, Random(0))
+    for pid in run.pids:
+        adversary.choose(pid)
+    for pid in sorted(run.down - _tolerated(limits)):
+        adversary.recover(pid)
+    asked = Counter(action for action in run.log if isinstance(action, Ask))
+    adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
+    adversary.ask_workload()
+    if not _expects_progress(adversary):
+        return None
+    faulty, rounds = tuple(run.log), []
+    for report in _reports(run, limits):
+        adversary.event(report)
+    missed = _settle(adversary)
+    adversary.serial = SERIAL
+    for attempt in range(1 + RETRIES):
+        mark = len(run.log)
+        for request in _new_requests(adversary, stuck=bool(missed)):
+            if run.body(request.pid).program is None:
+                adversary.request(request)
+        if new := tuple(action for action in run.log[mark:] if isinstance(action, Ask)):
+            rounds.append(new)
+            missed = [goal for goal in _settle(adversary) if not attempt or goal in missed]
+        if not missed:
+            return None
+    return Stall(missed[0], faulty, tuple(rounds))
+
+
+def _tolerated(limits: Limits) -> frozenset[Pid]:
+    """Return the nodes that may stay down.  A model in which any number of nodes may crash and
+    recover, such as that of two-phase commit, promises progress only once they are back."""
+    return limits.counted if 2 * limits.model.crashes < len(limits.counted) else frozenset()
+
+
+def _expects_progress(adversary: Adversary) -> bool:
+    """Nothing is owed if every node that could be given a request is faulty."""
+    inputs, run = adversary.limits.plan.inputs, adversary.run
+    clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
+    return not clients or not clients <= run.down
+
+
+def _new_requests(adversary: Adversary, stuck: bool) -> list[Request]:
+    """Return one request for a healthy system, and all for one that is stuck.  A client that waits
+    for an answer keeps waiting: a new request would abandon the one that is stuck."""
+    run = adversary.run
+    requests = [r for r in adversary.limits.plan.inputs.repeats if r.pid not in run.down]
+    if not stuck:
+        return requests[:1]
+    return [r for r in requests if not is_one_at_a_time(r.templates[0].kind)]
+
+
+def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
+    """Yield what accurate oracles report."""
+    for kind, takers in limits.takers.items():
+        up = [pid for pid in takers if pid not in run.down]
+        reports: list[Input] = [Appoint(pid) for pid in up[:1]]
+        reports += [Accuse(pid) if pid in run.down else Clear(pid) for pid in takers]
+        reports.append(NewView(tuple(up)))
+        yield from (Ask(pid, report) for pid in up for report in reports if type(report) is kind)
+
+
+def _settle(adversary: Adversary) -> list[Property]:
+    """Run with messages faster than timers, and return the goals that never held."""
+    run = adversary.run
+    missed, end, quiet = run.checker.goals, len(run.log) + STEPS + len(run.network), 0
+    while missed and len(run.log) < end and quiet < QUIET:
+        before = run.bodies[:]
+        _drain(adversary, min(end, len(run.log) + STEPS // 4))
+        state = run.snapshot()
+        if missed := [goal for goal in missed if not goal.holds(state)]:
+            adversary.timeout(run.pids)
+        quiet = quiet + 1 if run.bodies == before else 0
+    return [goal.property for goal in missed]
+
+
+def _drain(adversary: Adversary, end: int) -> None:
+    run = adversary.run
+    while len(run.log) < end:
+        events: list[Action] = [ask for pid in run.pids if (ask := run.next_input(pid))]
+        events += [Deliver(e) for e in run.network if e.dst not in run.down]
+        if not sum(map(adversary.event, events)):
+            return

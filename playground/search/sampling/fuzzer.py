@@ -1,0 +1,191 @@
+"""Numbered batches of random runs.
+
+A batch depends only on the plan, the seed and its number, so any process can run it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from random import Random
+from typing import Literal, NamedTuple, get_args
+
+from playground.core import Action, Drop
+from playground.protocol.observations import NodeStep
+from playground.search.errors import Raised
+from playground.search.packed.behaviour import Behaviour
+from playground.search.sampling.adversary import Adversary
+from playground.search.sampling.checker import Checker, Violated
+from playground.search.sampling.convergence import Stall, stall
+from playground.search.sampling.corpus import Corpus
+from playground.search.sampling.limits import Limits
+from playground.search.sampling.plan import Plan
+from playground.search.sampling.run import Run, Runner
+from playground.search.sampling.strategies import PHASES, Strategy
+from playground.search.sampling.traitors import corruptions
+
+FIRST_BATCH, LARGEST_BATCH = 4_000, 64_000
+"""Steps in a batch.  They double: small ones answer quickly, large ones build a richer corpus."""
+
+LONGEST_RUN = 600
+"""Steps after which a run starts no further phase."""
+
+LIVENESS_SHARE = 0.15
+"""The share of all steps that goes to liveness checks."""
+
+CHECK_COST = 10
+"""Steps that are charged for a liveness check besides those it takes."""
+
+CACHED_REACTIONS = 100_000
+"""Beyond this many, the next batch starts with an empty cache, which bounds memory."""
+
+Kind = Literal["safety", "exception", "liveness"]
+"""Kinds of failure, the most serious first."""
+
+
+class Failure(NamedTuple):
+    """A run that went wrong.  `name` is that of the property, and empty if a handler raised."""
+
+    kind: Kind
+    name: str
+    actions: tuple[Action, ...]
+
+
+@dataclass
+class Effort:
+    """How much was tried."""
+
+    runs: int = 0
+    steps: int = 0
+    liveness_checks: int = 0
+
+    def __add__(self, other: Effort) -> Effort:
+        checks = self.liveness_checks + other.liveness_checks
+        return Effort(self.runs + other.runs, self.steps + other.steps, checks)
+
+
+@dataclass
+class Tally:
+    """What batches have tried, and the first of their most serious failures."""
+
+    effort: Effort = field(default_factory=Effort)
+    failure: Failure | None = None
+
+    def note(self, failure: Failure | None) -> None:
+        found = filter(None, (self.failure, failure))
+        self.failure = min(found, key=lambda f: get_args(Kind).index(f.kind), default=None)
+
+    def __add__(self, later: Tally) -> Tally:
+        total = Tally(self.effort + later.effort, self.failure)
+        total.note(later.failure)
+        return total
+
+    def found(self, kind: Kind) -> bool:
+        return self.failure is not None and self.failure.kind == kind
+
+
+class _Reactions(Behaviour):
+    def note(self, node_steps: Iterable[NodeStep]) -> None:
+        """Skip the coverage records, which only a search reports."""
+
+
+class Fuzzer:
+    """Runs batches.  `confirm` decides whether a stall counts as a failure."""
+
+    def __init__(self, plan: Plan, confirm: Callable[[Stall], bool]) -> None:
+        self.plan = plan
+        self.limits = Limits(plan)
+        self._confirm = confirm
+        self._stalled = False
+        self._empty_cache()
+
+    def _empty_cache(self) -> None:
+        self.runner = Runner(_Reactions(self.plan.start, trusting=True))
+        self._checker = Checker(self.runner.behaviour, self.plan.properties)
+
+    def batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
+        """Run a batch up to its first safety violation.  `poll` may raise an exception to stop it;
+        `tally` is up to date whenever it is called."""
+        if self.runner.behaviour.calls > CACHED_REACTIONS:
+            self._empty_cache()
+        runner, random, corpus = self.runner, Random(f"{seed} {number}"), Corpus()
+        effort = tally.effort
+
+        def report() -> None:
+            effort.steps = runner.steps
+            poll()
+
+        runner.steps, runner.poll = 0, report
+        size, on_liveness = min(FIRST_BATCH << min(number, 16), LARGEST_BATCH), 0
+        while runner.steps + effort.runs < size:  # runs count too, as they may have no steps
+            report()
+            effort.runs += 1
+            liveness = bool(self._checker.goals) and on_liveness < LIVENESS_SHARE * runner.steps
+            resume = not liveness and len(corpus) > 0 and random.random() < 0.6
+            adversary = corpus.pick(random) if resume else self._adversary(random)
+            try:
+                if not resume:
+                    self._begin(adversary, liveness)
+                phases = 8 if resume else random.choice((2, 5, 12) if liveness else (8, 16, 30))
+                self._explore(adversary, corpus, phases)
+                if liveness:
+                    before = runner.steps
+                    self._check_liveness(adversary, tally)
+                    on_liveness += runner.steps - before + CHECK_COST
+            except Violated as violated:
+                tally.note(Failure("safety", violated.property.name, tuple(adversary.run.log)))
+                return
+            except Raised as raised:
+                tally.note(Failure("exception", "", raised.actions))
+            finally:
+                effort.steps = runner.steps
+
+    def _adversary(self, random: Random) -> Adversary:
+        return Adversary(Run(self.runner, self._checker), self.limits, random)
+
+    def _begin(self, adversary: Adversary, liveness: bool) -> None:
+        """Choose the traitors, clock rates and inputs of a new run."""
+        run, random, inputs = adversary.run, adversary.random, self.plan.inputs
+        run.check()
+        for corruption in corruptions(self.limits, random):
+            adversary.attempt(corruption)
+        for pid in run.pids:
+            adversary.choose(pid)
+            adversary.drift([pid])
+        # Other inputs, such as removing a server, may rightly put a goal out of reach.
+        adversary.requests = inputs.repeats if liveness else inputs.select(random)
+        adversary.quota = random.choice((0, 2, 4, 8, 8))
+        rounds = run.model.timing == "rounds"  # such protocols expect inputs before round 1
+        if rounds:
+            for _ in range(random.choice((0, len(run.pids)))):
+                adversary.ask(run.pids)
+        if rounds or random.random() < 0.3:
+            adversary.ask_workload()
+
+    def _explore(self, adversary: Adversary, corpus: Corpus, phases: int) -> None:
+        run, random = adversary.run, adversary.random
+        # Checks cost more than steps, and most violations persist.  Some runs check every state.
+        run.stride = random.choice((1, 8, 8, 16, 16, 32, 32, 32))
+        strategy, phase = Strategy(adversary), random.choice(PHASES)
+        for _ in range(phases):
+            if len(run.log) > LONGEST_RUN:
+                break
+            before = len(run.log)
+            phase(strategy)
+            if len(run.log) > before:
+                corpus.add(adversary)
+        run.check()
+
+    def _check_liveness(self, adversary: Adversary, tally: Tally) -> None:
+        """Lose some of the delayed messages, then stop the faults."""
+        run = adversary.run
+        for envelope in run.network[:]:
+            if adversary.random.random() < adversary.rates.loss:
+                adversary.attempt(Drop(envelope))
+        tally.effort.liveness_checks += 1
+        actions = tuple(run.log)
+        found = stall(run, self.limits)
+        run.check()
+        if found and not self._stalled and self._confirm(found):
+            self._stalled = True  # only the first is reported, and confirming is slow
+            tally.note(Failure("liveness", found.goal.name, actions))

@@ -1,0 +1,65 @@
+"""Inputs for random runs: the workload, repeated at other nodes and with other values."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from random import Random
+from typing import Any, NamedTuple
+
+from playground.core import Ask
+from playground.protocol import Input, Pid
+
+
+class Fresh(NamedTuple):
+    """Stands for a value that no earlier input of the run had."""
+
+    values: Sequence[Any]
+
+
+class Template(NamedTuple):
+    """A kind of input, with the values that each field may take."""
+
+    kind: type[Input]
+    fields: Mapping[str, Sequence[Any]]
+
+    def draw(self, random: Random, serial: int) -> Input:
+        values = {name: random.choice(options) for name, options in self.fields.items()}
+        for name, value in values.items():
+            if isinstance(value, Fresh):
+                values[name] = value.values[serial % len(value.values)]
+        return self.kind(**values)
+
+
+class Request(NamedTuple):
+    """Inputs for one node, each given when the previous one has been answered."""
+
+    pid: Pid
+    templates: tuple[Template, ...]
+
+    def draw(self, random: Random, serial: int) -> Ask:
+        """`serial` counts the inputs that were drawn earlier in the run."""
+        first, *rest = (t.draw(random, serial + n) for n, t in enumerate(self.templates))
+        return Ask(self.pid, first, tuple(rest))
+
+
+@dataclass(frozen=True)
+class Inputs:
+    """What the nodes may be asked.
+
+    workload  each of these at most once
+    repeats   the requests of the workload, at every node of the same role
+    others    inputs that nodes accept and the workload does not use
+    """
+
+    workload: tuple[Ask, ...]
+    repeats: tuple[Request, ...] = ()
+    others: tuple[Request, ...] = ()
+
+    def select(self, random: Random) -> list[Request]:
+        """Choose the requests of one run.  Leaving kinds out lets the rest go deeper."""
+        kinds: Collection[type[Input]] = ()
+        if random.random() < 0.4:
+            every = dict.fromkeys(request.templates[0].kind for request in self.others)
+            kinds = [kind for kind in every if random.random() < 0.5]
+        return [*self.repeats, *(r for r in self.others if r.templates[0].kind in kinds)]

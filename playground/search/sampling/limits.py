@@ -1,0 +1,89 @@
+"""Which actions stay inside the model.  Both the strategies and the shrinker go through here.
+
+`core.assumptions.breaches` says the same after the fact, and every counterexample is replayed
+against it.  The core has no rules for oracles; those here match the live schedule.
+"""
+
+from __future__ import annotations
+
+from playground.core import Action, Ask, Crash, Drop, Duplicate, Elapse, Envelope, Forge, Recover
+from playground.core.assumptions import bearable, counted
+from playground.protocol import Input, Pid
+from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.membership import NewView
+from playground.protocol.roles import taker
+from playground.search.sampling.plan import Plan
+from playground.search.sampling.run import Run
+
+
+class Limits:
+    """The fault model of a plan.
+
+    counted    the nodes whose faults count towards the model's bounds
+    byzantine  how many of them may be traitors
+    takers     the nodes that accept each kind of oracle report
+    """
+
+    def __init__(self, plan: Plan) -> None:
+        start = plan.start
+        self.plan = plan
+        self.model = start.rules.model
+        self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
+        self.counted = frozenset(counted(start)).intersection(self.processes)
+        self.byzantine = bearable(start)
+        self.takers: dict[type[Input], list[Pid]] = {
+            kind: pids
+            for kind in (Appoint, Accuse, Clear, NewView)
+            if (pids := [p for p in self.processes if taker(start.nodes[p], kind) is not None])
+        }
+
+    def allows(self, run: Run, action: Action) -> bool:
+        return self._in_model(run, action) and run.enabled(action)
+
+    def _in_model(self, run: Run, action: Action) -> bool:
+        match action:
+            case Ask(pid, asked):
+                return self._may_ask(run, pid, asked)
+            case Crash(pid):
+                return self._may_crash(run, pid)
+            case Recover():
+                return self.model.recovery
+            case Drop(e):
+                return self.may_lose(run, e)
+            case Duplicate(e):
+                return "duplicating" in self.model.links or e.src in run.corrupt
+            case Forge(e):
+                linked = self.model.graph is None or e.dst in self.model.graph.get(e.src, ())
+                return e.src in run.corrupt and linked and not self.plan.start.rules.accesses(e)
+            case Elapse(by) if self.model.delay is not None:
+                due = run.until_due()
+                return due is None or by <= due
+        return True
+
+    def may_lose(self, run: Run, e: Envelope) -> bool:
+        unsent = self.model.timing == "rounds" and e.src in run.down
+        return "lossy" in self.model.links or e.src in run.corrupt or unsent
+
+    def _may_crash(self, run: Run, pid: Pid) -> bool:
+        # One crash point at a time: the notation cannot cut one step short at two nodes.
+        if pid not in self.processes or any(run.body(p).fuse is not None for p in run.pids):
+            return False
+        down = len((run.down | {pid}) & self.counted - run.corrupt)
+        spare = max(0, self.byzantine - len(run.corrupt & self.counted))
+        survivors = len(self.processes) - len(run.down) - 1
+        return down <= self.model.crashes + spare and (survivors > 0 or self.model.recovery)
+
+    def _may_ask(self, run: Run, pid: Pid, asked: Input) -> bool:
+        if any(
+            asked in (ask.input, *ask.then) for ask in self.plan.inputs.workload if ask.pid == pid
+        ):
+            return True
+        fallible = pid in self.takers.get(Clear, ()) and not self.plan.perfect_detector
+        match asked:
+            case Accuse(who):
+                return who != pid and (fallible or who in run.down)
+            case Clear(who):
+                return who != pid and (fallible or who not in run.down)
+            case NewView(members):
+                return bool(run.down) and list(members) == run.up() and pid == members[0]
+        return asked.leaves_while(run.up()) is None

@@ -1,0 +1,27 @@
+"""What the fuzzer may do to a protocol, and what it checks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from playground.core import Envelope, World
+from playground.protocol import Pid, Property, Role
+from playground.search.sampling.inputs import Inputs
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The faults are those of the model of `start`.
+
+    perfect_detector  the oracle may suspect only crashed nodes
+    traitors          the nodes that may be corrupted, each with its strategies, silence first
+    forgeries         returns prepared lies for a set of traitors
+    """
+
+    start: World
+    properties: tuple[Property, ...]
+    inputs: Inputs
+    perfect_detector: bool
+    traitors: Mapping[Pid, Sequence[type[Role]]]
+    forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]

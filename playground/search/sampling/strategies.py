@@ -1,0 +1,133 @@
+"""The portfolio of strategies.  Each finds bugs that the others rarely do.
+
+Every run draws its own fault rates, and many of them are zero (swarm testing): a run with every
+kind of fault seldom gets far enough to break anything.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from playground.protocol import Pid
+from playground.search.sampling.adversary import Adversary, Rates
+
+Move = Callable[[Sequence[Pid]], None]
+
+BURST = 80
+"""Deliveries in one phase, at most."""
+
+
+class Strategy:
+    """The parameters of one run, and three ways to continue it.
+
+    side   the nodes that the current partition leaves connected
+    stale  the probability that a delayed message arrives in place of a new one
+    lies   forgeries before each delivery, on average
+    """
+
+    def __init__(self, adversary: Adversary) -> None:
+        self.adversary, self.run, self.random = adversary, adversary.run, adversary.random
+        choice = self.random.choice
+        adversary.rates = Rates.draw(self.random)
+        self.side: Sequence[Pid] = self.run.pids
+        self.stale = choice((0, 0, 0.2))
+        self.lies = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
+        self.delay = choice((0, 0.1, 0.3, 0.5))
+        self.calm = choice((0.5, 0.75, 0.9))
+        weights: dict[Move, float] = {
+            adversary.timeout: choice((0.3, 1, 3, 3)),
+            adversary.ask: choice((1, 3)),
+            adversary.crash: choice((0, 0, 0.3, 1)),
+            adversary.deliver_delayed: choice((0, 1, 2)),
+            adversary.release: choice((0, 0, 1)),
+            adversary.oracle: choice((0, 1, 3)) if adversary.limits.takers else 0,
+            adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
+        }
+        self._moves, self._weights = list(weights), list(weights.values())
+
+    def scatter(self) -> None:
+        """Interleave single deliveries and faults, without any partition."""
+        adversary, random = self.adversary, self.random
+        self.side = self.run.pids
+        for _ in range(8):
+            self._lie()
+            if not adversary.fresh or random.random() > self.calm:
+                self._move()(self.side)
+            elif random.random() < self.delay:
+                adversary.take_fresh()
+            else:
+                adversary.deliver(adversary.take_fresh())
+
+    def partition(self) -> None:
+        """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
+        adversary, random, nodes = self.adversary, self.random, len(self.run.pids)
+        self._repartition()
+        move = self._move()
+        for _ in range(self._repeats(move)):
+            move(self.side)
+            left = random.choice((0, random.randint(1, nodes), random.randint(1, nodes**2), BURST))
+            while left:
+                self._lie()
+                if not adversary.fresh:
+                    break
+                if random.random() < self.stale:
+                    adversary.deliver_delayed(self.side)
+                    left -= 1
+                elif (envelope := adversary.take_fresh()).dst in self.side:
+                    adversary.deliver(envelope)
+                    left -= 1
+        adversary.fresh.clear()
+
+    def hold_kinds(self) -> None:
+        """Make a few moves while some kinds of message reach one node or none."""
+        self._repartition()
+        for _ in range(self.random.choice((0, 0, 1, 2))):
+            self._move()(self.side)
+        receivers: dict[type, Sequence[Pid]] = {}
+        move = self._move()
+        for _ in range(self._repeats(move)):
+            move(self.side)
+            self._deliver_by_kind(receivers)
+
+    def _deliver_by_kind(self, receivers: dict[type, Sequence[Pid]]) -> None:
+        adversary, random = self.adversary, self.random
+        for _ in range(BURST):
+            self._lie()
+            if not adversary.fresh:
+                return
+            envelope = adversary.take_fresh()
+            kind, dst = type(envelope.message), envelope.dst
+            if kind not in receivers:
+                held = random.random() < 0.3
+                receivers[kind] = (
+                    random.sample(self.side, random.randrange(2)) if held else self.side
+                )
+            if dst in receivers[kind]:
+                if random.random() < 2 * self.stale:
+                    alike = [
+                        e for e in self.run.network if e.dst == dst and type(e.message) is kind
+                    ]
+                    envelope = random.choice(alike or [envelope])
+                adversary.deliver(envelope)
+
+    def _move(self) -> Move:
+        return self.random.choices(self._moves, self._weights)[0]
+
+    def _repeats(self, move: Move) -> int:
+        """With clocks, a partition has to outlast several heartbeats before anything expires."""
+        waits = self.run.now is not None and move == self.adversary.timeout
+        return self.random.choice((1, 1, 3, 8)) if waits else 1
+
+    def _repartition(self) -> None:
+        pids = self.run.pids
+        if self.random.random() < 0.55:
+            isolated = min(self.random.choice((0, 1, 1, (len(pids) - 1) // 2)), len(pids) - 1)
+            self.side = self.random.sample(pids, len(pids) - isolated)
+
+    def _lie(self) -> None:
+        if self.lies:
+            for _ in range(int(self.lies + self.random.random())):
+                self.adversary.lie(self.side)
+
+
+PHASES = (Strategy.scatter, Strategy.partition, Strategy.hold_kinds, Strategy.hold_kinds)

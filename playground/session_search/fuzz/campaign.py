@@ -1,0 +1,184 @@
+"""Fuzzes a session until something fails or the budget is spent."""
+
+from __future__ import annotations
+
+import pickle
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from itertools import count
+from math import inf
+from time import monotonic, sleep
+from typing import NamedTuple
+
+from playground.catalog.cluster_search import reached
+from playground.core import Heal
+from playground.search.errors import SearchError, Stopped
+from playground.search.exhaustive.breadth_first import no_garbage
+from playground.search.sampling.fuzzer import Effort, Tally
+from playground.session.session import Session
+from playground.session_search.find import in_a_sentence
+from playground.session_search.fuzz import batches
+from playground.session_search.fuzz.finding import confirmed, scratch
+from playground.session_search.fuzz.planning import Scope, faults
+from playground.session_search.fuzz.result import FuzzResult, Reason
+
+PAUSE = 0.01
+"""Seconds between two looks at the workers."""
+
+GRACE = 1.0
+"""Seconds that workers get after the deadline to report their last batch."""
+
+
+@dataclass(frozen=True)
+class Budget:
+    """When to stop, and where to run.  Shrinking a failure takes extra time."""
+
+    seconds: float = 20
+    steps: float = inf
+    jobs: int = 1
+    cluster: str = ""
+    clock: Callable[[], float] = monotonic
+
+
+class FuzzProgress(NamedTuple):
+    """`shrinking` is the length of the failing run, once there is one."""
+
+    effort: Effort
+    seconds: float
+    failed: bool
+    shrinking: int | None = None
+
+    def __str__(self) -> str:
+        if self.shrinking is not None:
+            return f"found a failure; shrinking it, now {self.shrinking:,} steps"
+        found = "; found a failure, still looking for a safety violation" if self.failed else ""
+        return f"{self.effort.runs:,} runs, {self.effort.steps:,} steps{found}"
+
+
+def fuzz(
+    session: Session,
+    scope: Scope,
+    budget: Budget = Budget(),
+    progress: Callable[[FuzzProgress], None] = lambda _: None,
+) -> FuzzResult:
+    """Look for a bug from the present state, which does not change.  Raises BadInput, and its
+    subclass FailingRun if a handler raises an exception."""
+    start, healing = scratch(session), (Heal(),) if session.world.cuts else ()
+    for action in healing:  # runs make their own partitions, and goals need this one to end
+        start.history.do(action)
+    with in_a_sentence(scratch(session), healing), no_garbage():
+        campaign = _Campaign(start, scope, budget, progress)
+        campaign.run()
+        effort, failure = campaign.tally.effort, campaign.tally.failure
+        seconds, plan = campaign.seconds, campaign.fuzzer.plan
+        found = failure and confirmed(
+            start,
+            campaign.fuzzer,
+            failure,
+            lambda length: progress(FuzzProgress(effort, campaign.seconds, True, length)),
+        )
+    if found and healing:
+        sentences = ("The partition heals.", *found.sentences)
+        found = replace(found, trace=("heal", *found.trace), sentences=sentences)
+    return FuzzResult(
+        session=scratch(session),
+        violation=found,
+        stopped=None if found else campaign.stopped,
+        seed=scope.seed,
+        effort=effort,
+        seconds=seconds,
+        workers=campaign.workers,
+        faults=tuple(faults(campaign.fuzzer.limits)),
+        checked=tuple(dict.fromkeys(p.name for p in plan.properties)),
+    )
+
+
+class _Campaign:
+    def __init__(
+        self,
+        session: Session,
+        scope: Scope,
+        budget: Budget,
+        progress: Callable[[FuzzProgress], None],
+    ) -> None:
+        self._session, self._scope, self._budget, self._progress = session, scope, budget, progress
+        self._began = budget.clock()
+        self._numbers = count()
+        self.fuzzer = batches.fuzzer_for(session, scope)
+        self.tally = Tally()
+        self.stopped: Reason = "interrupt"
+        self.workers = 1
+
+    @property
+    def seconds(self) -> float:
+        return self._budget.clock() - self._began
+
+    def run(self) -> None:
+        """A stall or a rare exception is often a symptom of a safety bug, whose counterexample says
+        more.  So only a safety violation, or an exception in the first batch, ends the search."""
+        with (
+            suppress(KeyboardInterrupt, Stopped),
+            reached(self._budget.cluster, "", False) as cluster,
+        ):
+            self._began = self._budget.clock()
+            sent = cluster and batches.job(self._session, self._scope)
+            self._batch()  # most bugs show before other processes could have started
+            if self.tally.found("safety") or self.tally.found("exception"):
+                return
+            if cluster and sent:
+                self._spread(batches.on_cluster(sent, cluster))
+            else:
+                self._on_this_machine()
+
+    def _on_this_machine(self) -> None:
+        sent = None
+        if self._budget.jobs > 1:
+            with suppress(SearchError):  # one process finds the same, only later
+                sent = batches.job(self._session, self._scope)
+        if sent:
+            with batches.on_cores(sent, self._budget.jobs) as workers:
+                self._spread(workers)
+        else:
+            while not self.tally.found("safety"):
+                self._batch()
+
+    def _batch(self) -> None:
+        tally = Tally()
+
+        def poll() -> None:
+            if self._is_spent(self.tally + tally):
+                raise Stopped
+
+        try:
+            self.fuzzer.batch(self._scope.seed, next(self._numbers), tally, poll)
+        finally:
+            self.tally += tally
+
+    def _is_spent(self, tally: Tally) -> bool:
+        seconds, effort = self.seconds, tally.effort
+        self._progress(FuzzProgress(effort, seconds, tally.failure is not None))
+        if seconds >= self._budget.seconds:
+            self.stopped = "seconds"
+        elif max(effort.steps, effort.runs) >= self._budget.steps:
+            self.stopped = "steps"
+        return self.stopped != "interrupt"
+
+    def _spread(self, workers: batches.Workers) -> None:
+        self.workers = workers.size
+        tasks: dict[int, batches.Task] = {}
+        tallies, decisive = {0: self.tally}, inf
+        while self.seconds < self._budget.seconds + GRACE:
+            for number in [number for number, task in tasks.items() if task.done()]:
+                tallies[number] = pickle.loads(tasks.pop(number).result())
+                self.tally = sum((tallies[n] for n in sorted(tallies)), Tally())
+                if tallies[number].found("safety"):
+                    decisive = min(decisive, number)
+            if not self._is_spent(self.tally) and decisive == inf:
+                while len(tasks) < workers.size:
+                    number = next(self._numbers)
+                    tasks[number] = workers.submit(number, self._budget.seconds - self.seconds)
+            elif all(number > decisive for number in tasks):
+                break
+            sleep(PAUSE)
+        self._is_spent(self.tally)

@@ -1,0 +1,57 @@
+"""The present state of a session, for another process."""
+
+from __future__ import annotations
+
+import pickle
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from playground.catalog.catalog import ProtocolFile
+from playground.core import Ask
+from playground.protocol import Model
+from playground.session.history import History
+from playground.session.session import Session
+from playground.session.state import State
+from playground.text.errors import BadInput
+from playground.values import replace
+
+
+@dataclass(frozen=True)
+class SessionSnapshot:
+    """A moment of a session, for another process.
+
+    protocol  the name by which it is found from any folder
+    state     pickled, with what may still be asked: to read it the protocol must be loaded
+    """
+
+    protocol: str
+    setup: Mapping[str, Any]
+    model: Model
+    state: bytes
+
+    @classmethod
+    def of(cls, session: Session, asks: tuple[Ask, ...] = ()) -> SessionSnapshot:
+        """Raises BadInput if it can't go to another process."""
+        try:
+            state = pickle.dumps((session.state, asks))
+        except (pickle.PicklingError, AttributeError, TypeError) as error:
+            raise BadInput(f"this can't be searched in the background: {error}") from error
+        return cls(session.protocol.place, session.setup, session.world.rules.model, state)
+
+    def restore(self, protocol: ProtocolFile) -> tuple[Session, tuple[Ask, ...]]:
+        """Return a session that begins in this state, and the inputs that may still come."""
+        session = Session(protocol, self.setup, self.model)
+        state, asks = pickle.loads(self.state)
+        session.history = History(_as_start(state), session.monitor)
+        return session, asks
+
+
+def _as_start(state: State) -> State:
+    """The same moment as the first one of a history: what has happened was before."""
+    return replace(
+        state,
+        step=0,
+        outside=tuple(replace(o, step=0) for o in state.outside),
+        broken=tuple(replace(b, step=0) for b in state.broken),
+    )
