@@ -30,7 +30,7 @@ class MessageGestures(Part):
     def _queue(self) -> Queue:
         """Return the queue, which must be visible when a key acts on it."""
         self.play.panes.show_queue()
-        return self.play.query_one(Queue)
+        return self.pane(Queue)
 
     def _flight(self) -> InFlightMessage | None:
         flight = self.pane(Queue).flight

@@ -38,6 +38,16 @@ class Watching:
     def lead(self, *_: object) -> None:
         """Nobody follows those who follow."""
 
+    @property
+    def ahead(self) -> bool:
+        return False
+
+    def action_forward(self) -> None:
+        """Only the lecturer moves on."""
+
+    def execute(self, typed: str) -> str:
+        return "only the lecturer can run commands"
+
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
         return action == "large"
 

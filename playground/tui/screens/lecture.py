@@ -23,6 +23,7 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
+from playground.values import replace
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
@@ -40,7 +41,7 @@ class Lecture(LectureView):
     def compose(self) -> ComposeResult:
         yield from super().compose()
         yield from self.command_rows()
-        yield KeyBar(self.BORROWED)
+        yield KeyBar([*self.BORROWED, *(replace(a, footer=62) for a in LECTURE if a.id == "auto")])
 
     def on_mount(self) -> None:
         self.play.lecture = self

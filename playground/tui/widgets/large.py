@@ -7,7 +7,7 @@ that text can be read from afar while diagram and panes keep their room.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import cache
+from functools import cache, lru_cache
 from itertools import groupby
 from pathlib import Path
 from typing import NamedTuple
@@ -68,6 +68,7 @@ def picture(char: str, font: Font = LARGE) -> Picture:
     return pictures().get(char) or made(char, pictures())
 
 
+@lru_cache(maxsize=64)  # a lecture sets the same text at every frame of a step
 def large(cells: Line, columns: int, font: Font = LARGE) -> list[Line] | None:
     """A paragraph in large letters, in lines that take at most so many columns; None if a character
     has no picture, or a word is too long."""

@@ -51,11 +51,17 @@ def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Blo
     """The largest setting that takes at most so many rows, or else the terminal's own letters."""
     setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
     settings = setter.questions(told) if told.choices else setter.statements(told.paragraphs)
-    for blocks in settings if enlarge else ():
+    tight = None  # without blank lines: the last resort before plain letters
+    for blocks in settings if enlarge and most >= MEDIUM.rows else ():
         drawn = [block for block in blocks if block is not None]
-        for whole in (_spaced(drawn), _stacked(drawn)) if len(drawn) == len(blocks) else ():
-            if len(whole.lines) <= most:
-                return whole
+        if len(drawn) < len(blocks):
+            continue
+        if len((whole := _spaced(drawn)).lines) <= most:
+            return whole
+        if len((whole := _stacked(drawn)).lines) <= most:
+            tight = whole
+    if tight is not None:
+        return tight
     roomy = _spaced(_plain(told, columns, MEASURE))
     return roomy if len(roomy.lines) <= most else _stacked(_plain(told, columns, WIDE_MEASURE))
 
