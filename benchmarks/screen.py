@@ -199,7 +199,7 @@ def measured(flights: int, events: int) -> tuple[float, float, float]:
     with ExitStack() as stack:
         floor = stack.enter_context(terminal(*itself("bare")))
         screen = stack.enter_context(terminal(*itself("gossip", flights, events)))
-        for each, word in ((floor, b"opened"), (screen, b"space-time")):
+        for each, word in ((floor, b"opened"), (screen, b"in flight")):
             each.shows(word)
             each.settle(1.5)
         found = {}
@@ -264,7 +264,7 @@ def started(word: bytes, *named: str) -> tuple[float, float, float]:
 def autoplay() -> None:
     """At full speed no frames queue up: after the key that ends it, it ends."""
     with terminal(*itself("gossip", 1_000, 1_000)) as screen:
-        screen.shows(b"space-time")
+        screen.shows(b"in flight")
         screen.settle(1.5)
         screen.send(b"+" * 8)
         screen.settle(QUIET)

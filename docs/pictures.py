@@ -67,7 +67,7 @@ PICTURES = (
         (*DUEL, ":deliver Accept p2>a1,a2", ":forge Accept p1>a1,a2 n=(9,p1) value=A",
          ":deliver Accept p1>a1,a2 n=(9,p1)"),
         ("AGREEMENT is violated", "ballot 1 of p2 chose B, ballot 9 of p1 chose A",
-         "Not a bug: the model excludes forged Accept", "outside: 1", "! m21"),
+         "Not a bug: the model excludes forged Accept", "1 assumption broken", "! m21"),
     ),
     Picture(
         "commander",

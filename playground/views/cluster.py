@@ -24,7 +24,7 @@ COUNTED = 500
 MAP_ROWS = 6
 """Rows below which the nodes are listed instead of drawn."""
 
-USUAL_REQUESTS = 4
+USUAL_REQUESTS = 5
 """Requests that take precedence over arrows."""
 
 
@@ -73,7 +73,7 @@ def _sides(partition: Partition, pids: Sequence[Pid]) -> tuple[list[list[Pid]], 
 
 def _notes(partition: Partition) -> Iterator[Line]:
     if partition.links:
-        yield line((f"✂ cut {'  '.join(partition.links)}", "bad"))
+        yield line((f"═ cut {'  '.join(partition.links)}", "bad"))
     if partition.bridges:
         yield line((f"{node_list(partition.bridges)} can reach every side", "dim"))
 

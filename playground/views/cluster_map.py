@@ -10,6 +10,7 @@ from playground.protocol import Pid
 from playground.protocol.labels import SEPARATOR
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, line, merged, pad, width
+from playground.views.partitions import CUT_OFF
 from playground.views.view import NodeView
 
 WALL: Cell = ("┃", "bad")
@@ -52,7 +53,9 @@ def badge(view: NodeView) -> Badge:
     words = tuple((view.status or view.role.partition(",")[0]).split(SEPARATOR))
     if view.corrupt:
         return Badge("☠", words, "bad")
-    return Badge("★", words, "good") if view.leads else Badge("●", words, "")
+    if view.leads:
+        return Badge("★", words, "warn" if view.cut == CUT_OFF else "good")
+    return Badge("●", words, "")
 
 
 class ClusterMap:

@@ -9,7 +9,6 @@ import pytest
 
 from playground.text.styled_text import plain
 from playground.tui.widgets.nodes import Nodes, pane_lines
-from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.node_rows import VariableRow
 from playground.views.timers import TimerView
 from playground.views.view import NodeView
@@ -103,8 +102,8 @@ async def test_many_nodes_leave_room_to_the_queue_and_the_diagram(tmp_path: Path
     many.write_text('title="many"\nprotocol="detectors/heartbeat"\n[setup]\nn=16\n')
     async with playing(str(many)) as d:
         nodes = d.play.query_one(Nodes)
-        assert [pane.size.height for pane in nodes.panes] == [4] * 16  # two lines and a frame
-        assert nodes.size.height == 12 and "p16 process" in d.text()
+        assert [pane.size.height for pane in nodes.panes] == [1] * 16
+        assert nodes.size.height == 8 and "space-time" in d.text() and " p16 " in d.text()
 
 
 @on_screen
@@ -113,7 +112,7 @@ async def test_one_scrolls_through_more_nodes_than_there_is_room_for(tmp_path: P
     crowd.write_text('title="crowd"\nprotocol="synchronous/flood_set"\n[setup]\nn=60\n')
     async with playing(str(crowd)) as d:
         assert "p1 process" in d.text() and "p60 process" not in d.text()
-        assert d.play.query_one(SpaceTime).size.height > 5
+        assert d.play.query_one("#queue").size.height > 5
         await d.command("ask p60 Propose value=A")
         assert "p60 process" in d.text()
 
@@ -130,7 +129,7 @@ async def test_all_votes_of_a_general_are_in_sight(size: tuple[int, int]) -> Non
             assert vote in d.text()
         if size[0] == 120:
             after = d.play.query_one(Nodes).size.height
-            assert before < after
+            assert before == after
             await d.press("U")
             assert d.play.query_one(Nodes).size.height == after
 
@@ -263,7 +262,7 @@ async def test_a_node_alone_on_a_small_screen_has_all_of_its_frame() -> None:
 
 @on_screen
 async def test_the_title_names_the_protocol_where_there_is_room_for_all_of_it() -> None:
-    async with playing("synchronous/om1_n4_commander") as d:
+    async with playing("synchronous/om1_n4_commander", (90, 40)) as d:
         assert d.text().splitlines()[0].startswith(" The treacherous commander   ")
         await d.pilot.resize_terminal(160, 40)
         await d.pilot.pause()
@@ -273,15 +272,15 @@ async def test_the_title_names_the_protocol_where_there_is_room_for_all_of_it() 
 @on_screen
 async def test_where_the_title_is_short_it_tells_of_traitors_and_time_alone() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
-        assert "byzantine 0/1, n=4 > 3f · outside: -" in d.text().splitlines()[0]
+        assert "byzantine 0/1, n=4 > 3f · assumptions hold" in d.text().splitlines()[0]
         await d.command("corrupt c")
-        assert "byzantine 1/1, n=4 > 3f · outside: -" in d.text().splitlines()[0]
+        assert "byzantine 1/1, n=4 > 3f · assumptions hold" in d.text().splitlines()[0]
         await d.press("o")
         shown = " ".join(re.sub("[│╭╮╰╯]", " ", d.text()).split())
         assert "reliable links · crashes 0/0 · byzantine 1/1, n=4 > 3f" in shown
     async with playing("leases/lease_drift", (80, 24)) as d:
         await d.press("space", "space")
-        assert "time 11 · outside: 1" in d.text().splitlines()[0]
+        assert "time 11 · 1 assumption broken" in d.text().splitlines()[0]
 
 
 @on_screen

@@ -81,7 +81,8 @@ async def test_what_a_message_would_do_is_shown_before_it_is_done() -> None:
         text = d.text()
         assert "what m7 would do · a1 · Acceptor.accept" in text
         assert "→ sends Accepted (1,p1) A to p1" in text
-        assert "▸     self.accepted = (n, value)" in text
+        await d.press("tab", "M")
+        assert "▸     self.accepted = (n, value)" in d.text()
 
 
 @on_screen
@@ -99,7 +100,7 @@ async def test_what_can_not_be_delivered_stays_with_its_reason() -> None:
         await d.press("space")
         await d.command("crash a1")
         text = d.text()
-        assert "Accept (1,p1) A  ✖ a1 down" in text
+        assert "Accept (1,p1) A   ✖ a1 down" in text
         assert "it can't arrive: a1 is down since step 8" in text
         assert "✖ DOWN" in text
         await d.press("enter")
@@ -167,7 +168,7 @@ async def test_a_forgery_is_filled_in_checked_and_done() -> None:
         assert "a1 would:" in d.text()
         await d.press("enter")
         assert d.log()[-1] == "forge Accept p1>a1 n=(9, p1) value=A"
-        assert "outside: 1" in d.text() and "! forged" in d.text()
+        assert "1 assumption broken" in d.text() and "! forged" in d.text()
         assert d.highlighted == "m10"  # what it would do is told, and enter delivers it
 
 

@@ -31,9 +31,8 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sig
     async with playing(size=(80, 24), until=None) as d:
         for sight in (
             "p2's requests are faster",
-            "a3 acceptor  learned -",
-            "13   │",
-            "14   │",
+            "a3 acceptor",
+            "▸ m7",
         ):
             assert sight in d.text()
         for key, sight in (
@@ -108,9 +107,9 @@ async def test_sixteen_nodes_fit(home: Path) -> None:
     lines = ['title = "Many"', 'protocol = "consensus/paxos"', "[setup]", "acceptors = 14"]
     (home / "many.toml").write_text("\n".join(lines), encoding="utf-8")
     async with playing("many.toml") as d:
-        assert all(f"╭ a{n} acceptor" in d.text() for n in range(1, 15))
+        assert all(f" a{n} acceptor" in d.text() for n in range(1, 15))
         await d.command("ask p1 Propose value=A")
-        assert '▸value A ← ""' in d.text()
+        assert "▸value A" in d.text()
         nodes = d.play.query_one(Nodes)
         assert nodes.scrollbar_size_vertical == 0
         await d.pilot.resize_terminal(60, 16)
@@ -121,10 +120,12 @@ async def test_sixteen_nodes_fit(home: Path) -> None:
 
 
 @on_screen
-async def test_fifty_nodes_leave_room_for_the_diagram(home: Path) -> None:
+async def test_fifty_nodes_leave_room_for_the_queue_and_on_request_the_diagram(home: Path) -> None:
     lines = ['title = "Many"', 'protocol = "consensus/paxos"', "[setup]", "acceptors = 48"]
     (home / "many.toml").write_text("\n".join(lines), encoding="utf-8")
     async with playing("many.toml") as d:
+        assert d.play.query_one("#queue").size.height >= 7
+        await d.press("3")
         assert d.play.query_one("#diagram").size.height >= 7
 
 
@@ -148,7 +149,7 @@ async def test_markup_and_escapes_in_texts_are_shown_and_not_obeyed(home: Path) 
 async def test_states_are_not_told_by_colour_alone() -> None:
     async with playing(DUEL) as d:
         await d.press("space")
-        assert "▸promises {a1,a2}" in d.text()  # changed
+        assert "▸promises 2/2" in d.text()  # changed
         assert "▸ m7" in d.text()  # highlighted
         assert "■" in d.text()  # on disk
         await d.command("crash a1")
@@ -219,12 +220,12 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
 async def test_the_diagram_stands_beside_the_messages_where_its_lanes_fit() -> None:
     async with playing(until=None) as d:
         panes = [d.play.query_one(f"#{name}") for name in ("queue", "effect", "diagram")]
-        for size, beside in (((120, 40), True), ((200, 60), True), ((110, 40), False)):
+        for size, beside in (((120, 40), True), ((200, 60), True), ((110, 50), False)):
             await d.pilot.resize_terminal(*size)
             await d.pilot.pause()
             assert (panes[0].region.y == panes[2].region.y) == beside
             assert all(pane.parent.region.contains_region(pane.region) for pane in panes)
-    async with playing("pbft_equivocate") as d:
+    async with playing("raft") as d:
         assert d.play.query_one("#diagram").region.width == 120
 
 
@@ -239,10 +240,12 @@ async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -
 
 
 @on_screen
-async def test_a_picture_that_would_be_cut_gets_more_columns() -> None:
+async def test_a_picture_that_is_cut_is_shown_in_full_by_its_key() -> None:
     async with playing("px_colo_happy", until=2) as d:
-        await d.until(lambda: d.play.query_one("#picture").region.width == 72)
-        assert not is_cut(d.play.query_one("#picture").whole)
+        await d.press("5")
+        assert not is_cut(d.play.query_one("#picture").whole) and "narration" in d.text()
+        await d.press("escape")
+        assert d.play.query_one(Nodes).display
 
 
 @on_screen

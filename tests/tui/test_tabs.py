@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from playground.tui.widgets.bars import Tabs
 from tests.tui.driver import on_screen, playing
 
 SMALL = (80, 24)
@@ -17,9 +16,9 @@ async def test_a_script_begins_with_its_story() -> None:
 
 
 @on_screen
-async def test_without_a_script_there_are_the_messages() -> None:
+async def test_without_a_script_the_cluster_stands_above_the_queue() -> None:
     async with playing("consensus/paxos", SMALL) as d:
-        assert "[2 Queue]" in d.text()
+        assert "[6 Cluster]" in d.text() and "▸ m1" in d.text()
 
 
 @on_screen
@@ -41,7 +40,7 @@ async def test_a_question_and_its_answer_come_into_sight() -> None:
         await d.press("space", "space", "1")
         await d.press("space")
         assert "? Which value can still be chosen?" in d.text()
-        await d.press("1", "space")
+        await d.press("6", "space")
         assert "✓ either" in d.text()
 
 
@@ -55,14 +54,13 @@ async def test_a_message_that_can_be_read_in_the_queue_is_not_repeated_below() -
 @on_screen
 async def test_on_a_large_screen_the_keys_go_to_the_messages() -> None:
     async with playing() as d:
-        assert d.play.query_one(Tabs).chosen == "queue"
         assert d.app.focused is not None and d.app.focused.id == "queue"
 
 
 @on_screen
 async def test_below_a_small_diagram_the_chosen_step_is_told_in_full() -> None:
     async with playing(size=SMALL) as d:
-        await d.press("space", "space", "space", "3", "up", "up")
+        await d.press("space", "space", "space", "space", "3", "end", "up", "up")
         text = d.text()
         assert " step 6: deliver m5" in text and "p1.phase prepare → accept" in text
         await d.press("left_parenthesis")

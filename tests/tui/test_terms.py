@@ -39,7 +39,7 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
 @on_screen
 async def test_the_bars_explain_their_terms() -> None:
     async with playing(until=11) as d:
-        await click_word(d, "outside", d.play.query_one("#title"))
+        await click_word(d, "assumptions", d.play.query_one("#title"))
         assert "Something was done that the model excludes" in d.text()
         await d.press("escape")
         await d.until(lambda: "livelock" in d.text())

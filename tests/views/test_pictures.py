@@ -36,9 +36,9 @@ def test_paxos_is_ballots_against_acceptors() -> None:
     ]
 
 
-def test_of_too_many_columns_the_first_are_shown() -> None:
+def test_of_too_many_columns_the_first_and_the_last_are_shown() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", setup={"acceptors": 61})
-    assert rows(run)[0].endswith("  a10  a11  a12  … 49 more")
+    assert rows(run)[0].endswith("  a10  a11  a61  … 49 more")
 
 
 def test_a_register_is_operations_over_time_and_shows_what_clashes() -> None:
@@ -120,7 +120,7 @@ def test_the_culprit_pair_stays_in_sight_however_much_follows(columns: int) -> N
 def test_a_long_log_shows_where_it_diverges_and_its_end() -> None:
     log = ["p1", Cell("x ✗", "bad"), *["y ✓"] * 49]
     table = Table(["slot", *map(str, range(1, 51))], [log])
-    assert plain(drawn(table, table, 32)[0]) == "slot  1    49   50   … 47 more"
+    assert plain(drawn(table, table, 32)[0]) == "slot  1    49   50  … 47 more"
 
 
 def test_bars_that_overlap_in_one_lane_stand_below_each_other() -> None:

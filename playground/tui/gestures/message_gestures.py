@@ -33,14 +33,14 @@ class MessageGestures(Part):
         return self.pane(Queue)
 
     def _flight(self) -> InFlightMessage | None:
-        flight = self.pane(Queue).flight
+        flight = self._queue().flight
         if flight is None:
             self.play.notice("nothing is in flight")
         return flight
 
     def _to_messages(self, verb: str) -> None:
         """To those that are marked, or else to the highlighted one."""
-        queue = self.pane(Queue)
+        queue = self._queue()
         if marked := queue.marked():
             queue.unmark()
             self.play.commands.act_on_all([f"{verb} {flight.name}" for flight in marked])
@@ -57,39 +57,40 @@ class MessageGestures(Part):
         self._to_messages("duplicate")
 
     def action_hold(self) -> None:
-        queue = self.pane(Queue)
+        queue = self._queue()
         meant = queue.marked() or ([queue.flight] if queue.flight else [])
         held = bool(meant) and all(flight.held for flight in meant)
         self._to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
         """Take the highlighted message in or out, and go to the next."""
-        queue = self.pane(Queue)
+        queue = self._queue()
         queue.mark()
         queue.action_move(1)
         self.play.show_effect_anew()
 
     def action_mark_all(self) -> None:
-        self.pane(Queue).mark_all()
+        self._queue().mark_all()
         self.play.show_effect_anew()
 
     def action_fold(self) -> None:
-        self.sift(fold=not self.pane(Queue).folded)
+        self.sift(fold=not self._queue().folded)
 
     async def action_filter(self) -> None:
+        self.play.panes.show_queue()
         await self.play.ready_to_type()
         self.play.query_one(entry.Sieve).open()
 
     def show_all(self) -> None:
         """No filter, nothing folded, nothing marked."""
-        self.pane(Queue).unmark()
+        self._queue().unmark()
         for sieve in self.play.query(entry.Sieve):
             sieve.value = ""
         self.sift("", fold=False)
 
     def sift(self, words: str | None = None, fold: bool | None = None) -> None:
         """Show in the queue only what these words fit, and of each kind the oldest alone."""
-        self.pane(Queue).sift(words, fold)
+        self._queue().sift(words, fold)
         self.play.show_effect_anew()
 
     def action_edit(self) -> None:
@@ -98,7 +99,7 @@ class MessageGestures(Part):
             form(lambda session, v: messages.edit(session, v, flight), look=self._arrivals)
 
     def action_forge(self) -> None:
-        flight, event = self.pane(Queue).flight, self._pointed()
+        flight, event = self._queue().flight, self._pointed()
         like = event.envelope if event else flight.envelope if flight else None
         form = self.play.dialogs.form
         form(lambda session, v: messages.forge(session, v, like), look=self._arrivals)

@@ -90,6 +90,7 @@ class ViewGestures(Part):
         elif self.play.panes.alone:
             self.play.panes.show_alone("")
         else:
+            self.play.panes.restore()
             self.play.messages.show_all()
 
     def action_jump(self) -> None:

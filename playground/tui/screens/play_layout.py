@@ -61,7 +61,7 @@ class PlayLayout:
         )
         self._size = Size()
         self._plan: Plan = {}
-        self._tab = "story" if scripted else "cluster"
+        self._tab = self._home = "story" if scripted else "cluster"
         self._companion = "picture" if pictured else "cluster"
         self._log = False
         self._focused = "queue"  # remembered while the screen is too small to show it
@@ -109,6 +109,12 @@ class PlayLayout:
         if "queue" not in self._plan:
             self.show_alone("")
 
+    def restore(self) -> None:
+        """Shrink a pane that was enlarged over the nodes."""
+        if not self._compact and "nodes" not in self._plan:
+            self._tab = self._home
+            self.share()
+
     def toggle_log(self) -> None:
         self.show("diagram" if "log" in self._plan else "log")
 
@@ -133,7 +139,7 @@ class PlayLayout:
             nodes.fit(*plan["nodes"].size, stretch=True)
         focused = screen.focused.id if screen.focused else None
         screen.query_one(Tiles).place(plan)
-        if focused in PANES and focused not in plan:
+        if focused in (*PANES, "moment") and focused not in plan:
             screen.set_focus(screen.query_one(f"#{self.alone or 'queue'}"), scroll_visible=False)
 
     @property

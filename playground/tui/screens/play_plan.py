@@ -71,7 +71,8 @@ class Wishes(NamedTuple):
 def alone_plan(name: str, area: Region) -> Plan:
     if name != "diagram" or area.height < DIAGRAM_ROWS + MOMENT_ROWS:
         return {name: area}
-    return dict(zip(("diagram", "moment"), area.split_horizontal(-MOMENT_ROWS), strict=True))
+    rows = max(MOMENT_ROWS, min(area.height // 3, area.height - DIAGRAM_ROWS - 2))
+    return dict(zip(("diagram", "moment"), area.split_horizontal(-rows), strict=True))
 
 
 def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
@@ -160,7 +161,7 @@ def _lower(area: Region, needs: Needs, wishes: Wishes) -> Plan:
         plan["queue"], plan["effect"] = left.split_horizontal(-(area.height // 2))
         if area.width < WIDE or area.height < 3 * DIAGRAM_ROWS:
             return plan | {history: right}
-        plan["diagram"], plan["log"] = right.split_horizontal(-(area.height // 4))
+        plan["diagram"], plan["log"] = right.split_horizontal(-(area.height // 3))
         return plan
     if area.height >= QUEUE_ROWS + DIAGRAM_ROWS:
         area, plan[history] = area.split_horizontal(max(QUEUE_ROWS, (area.height + 1) // 2))

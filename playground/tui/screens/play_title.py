@@ -38,13 +38,12 @@ def title_ends(
         verdict = f"{broken} assumption{'s' * (broken > 1)} broken", "warn"
     place = f"step {step} of {tip} " if tip > step else f"step {step} "
     left = line((f" {visible(title)}", "strong"))
-    whole_model = "" if searching else assumptions(world)
-    models = () if searching else (whole_model, " · ".join(spent(world)))
+    models = () if searching else (assumptions(world), " · ".join(spent(world)))
     for faults, model in product(fault_summaries(world), (*models, "")):
         parts = (searching, "now"), (model, "dim"), (faults, "bad"), verdict, (running, "now")
         right = line(*(cell for part in parts if part[0] for cell in (part, (" · ", "dim"))), place)
-        kept = length(left) if model and model == whole_model else min(length(left), MIN_TITLE)
-        if kept + 2 + length(right) <= columns:
+        kept = length(left) if model else min(length(left), MIN_TITLE)
+        if kept + 1 + length(right) <= columns:
             break
     name = session.protocol.name
     named = line(*left, (f" · {visible(name)}" if name != title else "", "dim"))
