@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache
 
 from playground.core import World
 from playground.core.assumptions import counted
@@ -19,7 +18,7 @@ class Partition(Record):
     """The connectivity of a cluster.
 
     sides    groups with no link between them; a single group if there is no partition
-    bridges  nodes that still reach every side
+    bridges  clients that still reach every side
     links    the other cuts: "p1>p2" in one direction, "p1<>p2" in both
     labels   a word or two for each node that is affected
     """
@@ -39,13 +38,25 @@ class Partition(Record):
         return "" if label == LINK_CUT else label
 
 
+_known: dict[object, Partition] = {}
+"""The last partition, which every node's view asks for at every step."""
+
+
 def partition_of(world: World) -> Partition:
     if not world.cuts:
         return Partition((world.rules.pids,))
-    return _partition(world.rules.pids, world.cuts, frozenset(counted(world)))
+    key = world.rules, world.cuts
+    if key not in _known:
+        _known.clear()
+        _known[key] = _partition(world.rules.pids, world.cuts, _servers(world))
+    return _known[key]
 
 
-@lru_cache(maxsize=16)
+def _servers(world: World) -> frozenset[Pid]:
+    nodes = world.nodes
+    return frozenset(pid for pid in counted(world) if type(nodes[pid]).__name__ != "Client")
+
+
 def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]) -> Partition:
     def size(nodes: Sequence[Pid]) -> int:
         return len(servers.intersection(nodes))
@@ -54,8 +65,8 @@ def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[
     ends = {src for src, _ in mutual}
     sides = tuple(_components([pid for pid in pids if pid in ends], mutual))
     bridges = tuple(pid for pid in pids if pid not in ends)
-    # A cut between a few nodes of a well-connected cluster does not split it.
-    if len(sides) < 2 or len(bridges) >= max(map(len, sides)):
+    # A client that reaches every side leaves the servers split; a server that does joins them.
+    if len(sides) < 2 or size(bridges):
         sides, bridges = (pids,), ()
     side_of = {pid: number for number, side in enumerate(sides, 1) for pid in side}
     rest = {(a, b) for a, b in cuts if (a, b) not in mutual or side_of[a] == side_of[b]}

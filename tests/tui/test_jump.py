@@ -46,7 +46,7 @@ async def test_letters_stand_in_frames_and_cover_no_name_or_value() -> None:
         await d.press("ctrl+o")
         after = d.text()
         assert f" {letter(d, 'node(0)')} ╮╭ p2 proposer" in after
-        framed = [i for i, told in enumerate(after.splitlines()[:-3]) if i > 1 and "╭" not in told]
+        framed = [i for i, told in enumerate(after.splitlines()[:-3]) if i > 2 and "╭" not in told]
         assert all(after.splitlines()[i] == before.splitlines()[i] for i in framed)
 
 

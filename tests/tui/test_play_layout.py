@@ -109,7 +109,7 @@ async def test_sixteen_nodes_fit(home: Path) -> None:
     async with playing("many.toml") as d:
         assert all(f" a{n} acceptor" in d.text() for n in range(1, 15))
         await d.command("ask p1 Propose value=A")
-        assert "▸value A" in d.text()
+        assert "▸ballot (1,p1)" in d.text()
         nodes = d.play.query_one(Nodes)
         assert nodes.scrollbar_size_vertical == 0
         await d.pilot.resize_terminal(60, 16)

@@ -130,6 +130,9 @@ class PlayLayout:
         if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
             plan = self._planned(area._replace(height=bottom))
         screen.query_one(Tabs).choose(self._tab, {TAB_OF.get(name, name) for name in plan})
+        if "story" in plan and self._story.answered:  # the answer stands at the end
+            hidden = self._story_rows(plan["story"].width) - plan["story"].height
+            screen.query_one("#story", Prose).jump(hidden)
         if plan == self._plan:
             return
         self._plan = plan

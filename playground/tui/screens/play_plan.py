@@ -77,7 +77,9 @@ def alone_plan(name: str, area: Region) -> Plan:
 
 def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     """Place the queue at the bottom and the chosen tab above it."""
-    upper, queue = area.split_horizontal(-max(area.height * 3 // 8, MIN_QUEUE_ROWS))
+    usual = area.height * 3 // 8
+    left = area.height - needs.story_rows(area.width) if needs.story_rows else usual
+    upper, queue = area.split_horizontal(-max(min(usual, left), usual - 2, MIN_QUEUE_ROWS))
     name = {"queue": "effect", "diagram": "log" if wishes.log else "diagram"}.get(wishes.tab)
     name = name or wishes.tab
     plan = {"queue": queue, **alone_plan(name, upper)}

@@ -1,0 +1,89 @@
+"""The queue never moves during a session, and what must be read is in view."""
+
+from itertools import combinations, product
+
+import pytest
+from textual.geometry import Region
+
+from playground.catalog import comparisons, scenarios
+from playground.side_by_side.compare import SideBySide
+from playground.tui.app import Playground
+from playground.tui.screens.play_plan import Needs, Wishes, compact_plan, full_plan
+from tests.tui.driver import on_screen, playing, starting
+
+SIZES = [(120, 40), (80, 24)]
+
+
+async def check_script(name, size):
+    async with playing(name, size) as d:
+        queue, story = d.play.query_one("#queue"), d.play.query_one("#story")
+        place = queue.region.offset, queue.region.width
+        while d.play.game.scripted or d.play.story.open:
+            await d.press("space")
+            await d.until(lambda: d.where == "Play")
+            assert (queue.region.offset, queue.region.width) == place and queue.rows > 0
+            whole = story.takes(d.play.story.needed(), story.columns) <= story.rows
+            assert story.display and (whole or (size[1] < 30 and "↓ more" in d.text()))
+            if d.play.story.question and d.play.story.answered:
+                assert "✓ " in "".join(d.text().splitlines()[2 : story.region.bottom])
+
+
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("name", ["om1_n4_commander", "pbft_equivocate"])
+@on_screen
+async def test_space_never_moves_the_queue(name, size):
+    await check_script(name, size)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("name", sorted(scenarios.names())[::8])
+@on_screen
+async def test_space_never_moves_the_queue_across_the_catalog(name, size):
+    await check_script(name, size)
+
+
+@pytest.mark.parametrize(("columns", "rows"), [(60, 11), (80, 19), (100, 25), (120, 35), (200, 55)])
+def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, rows):
+    area, planner = Region(0, 0, columns, rows), compact_plan if columns < 100 else full_plan
+    tabs = ("nodes", "queue", "diagram", "story", "picture", "cluster")
+    for nodes, longest in product((1, 5, 50), (None, lambda _: 9)):
+        needs = Needs(nodes, longest, lambda _, most, n=nodes: min(n + 3, most), 8, 55)
+        queues = set()
+        for tab, story in product(tabs, (None, lambda _: 4, lambda _: 90)):
+            companion = "cluster" if tab == "cluster" else "picture"
+            plan = planner(area, needs, Wishes(tab, story, companion))
+            assert tab in plan and all(r.area and area.contains_region(r) for r in plan.values())
+            assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
+            assert sum(region.area for region in plan.values()) == area.area
+            queues.add(plan["queue"])
+        assert len(queues) == 1
+
+
+@on_screen
+async def test_a_key_for_messages_reveals_the_queue():
+    async with playing("raft", (80, 24)) as d:
+        assert "d duplicate" in d.text().splitlines()[-1]
+        await d.press("space", "6", "M")
+        assert "src > dst" not in d.text()
+        await d.press("d")
+        assert "m1'" in d.text() and "src > dst" in d.text()
+
+
+@on_screen
+async def test_the_result_column_and_the_answer_fit_on_100x30():
+    async with playing("om1_n4_commander", (100, 30), until=11) as d:
+        await d.press("space")
+        assert "decides" in d.text() and f"✓ {d.play.story.question.answer}"[:30] in d.text()
+
+
+@on_screen
+async def test_the_cap_tour_shows_all_four_verdicts_on_80x24():
+    lanes = SideBySide(comparisons.find("cap_tour"))
+    async with starting(Playground(lanes=lanes), (80, 24)) as d:
+        while lanes.done < lanes.total:
+            await d.press("space")
+            assert all(name in d.text() for name in lanes.sessions)
+        verdicts = [row for row in d.text().splitlines() if "A✓ C✓" in row]
+        assert ["A✗" in row for row in verdicts] == [True, False, False, True]
+        assert ["C✗" in row for row in verdicts] == [False, True, True, False]

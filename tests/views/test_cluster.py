@@ -1,0 +1,127 @@
+"""Partitions, the outcomes of requests, and the drawing of a cluster."""
+
+import pytest
+
+from playground.catalog import catalog
+from playground.protocol import Decision, Input
+from playground.protocol.replies import answers
+from playground.session.requests import KEPT, after_input, after_output
+from playground.session.session import Session
+from playground.text.styled_text import length, plain
+from playground.views.cluster import cluster
+from playground.views.partitions import fault_summaries, partition_of
+from playground.views.requests import outcome
+from playground.views.view import node_view
+
+RUN = "run live 150"
+SUBMIT, WRITE = "ask p1 Submit command=X", "ask c1 Call f=write value=X"
+ISOLATE = "cut {p1} | {p2,p3}"
+
+
+def played(name, *commands, **setup):
+    session = Session(catalog.load(name), setup)
+    for command in commands:
+        session.say(command)
+    return session
+
+
+def outcomes(session):
+    return [outcome(request, session.state).text for request in session.state.requests]
+
+
+def drawn(session, columns, rows):
+    views = [node_view(pid, None, session.state) for pid in session.world.rules.pids]
+    return [row.cells for row in cluster(session.state, views, columns, rows).rows]
+
+
+@pytest.mark.parametrize(
+    ("name", "commands", "expected"),
+    [
+        ("raft", [RUN, SUBMIT], ["pending"]),
+        (
+            "raft",
+            [RUN, SUBMIT, RUN, SUBMIT, RUN],
+            [f"committed in slot {n} at p1,p2,p3" for n in (2, 3)],
+        ),
+        ("raft", [SUBMIT, "crash p1"], ["lost: no node or message holds it"]),
+        (
+            "pbft",
+            [WRITE, RUN, "ask c1 Call f=read", RUN],
+            ["completed, returned nothing", "completed, returned X"],
+        ),
+        ("pbft", [WRITE, "crash c1"], ["outcome unknown: c1 crashed"]),
+        ("pbft", [WRITE, WRITE], ["outcome unknown: c1 started another request", "pending"]),
+        ("abd_mwmr", ["ask w1 Write value=X", RUN, "ask r1 Read", RUN], ["written", "returned X"]),
+        ("best_effort_broadcast", [ISOLATE, "ask p2 Broadcast m=X", RUN], ["delivered at p2,p3"]),
+        ("ricart_agrawala", ["ask p1 Enter", "ask p2 Enter", RUN], ["entered", "pending"]),
+        ("logical_clocks", ["ask p1 Act"], ["no reply expected"]),
+    ],
+)
+def test_each_request_has_its_outcome(name, commands, expected):
+    assert outcomes(played(name, *commands)) == expected
+
+
+def test_a_command_at_an_isolated_leader_is_pending_then_lost_and_undo_restores_it():
+    session = played("raft", RUN, ISOLATE, SUBMIT, RUN, "bookmark split", "heal", "run live 400")
+    assert outcomes(session) == ["lost: no node or message holds it"]
+    session.say("goto split")
+    assert outcomes(session) == ["pending: only at p1 (cut off)"]
+
+
+def test_a_command_forwarded_to_a_crashed_leader_names_its_message():
+    [text] = outcomes(played("raft", RUN, "crash p1", "ask p2 Submit command=X"))
+    assert text.startswith("pending: stuck in m") and text.endswith("p1 is down")
+
+
+def test_a_proposal_after_the_decision_is_answered_at_once():
+    session = played("paxos", "ask p1 Propose value=A", RUN, "ask p2 Propose value=B")
+    assert outcomes(session)[1].startswith("decided A at ")
+
+
+class Square(Input):
+    x: int
+
+
+class Squared(Decision):
+    x: int
+
+
+def test_undeclared_replies_match_by_field_and_pending_requests_outlive_settled_ones():
+    requests = after_input((), "p1", Square(-1), ())
+    for x in range(2 * KEPT):
+        requests = after_output(after_input(requests, "p1", Square(x), ()), "p1", Squared(x))
+    assert len(requests) == KEPT
+    assert [request.input for request in requests if request.pending] == [Square(-1)]
+
+
+@pytest.mark.parametrize("mistake", [{"same": "y"}, {"text": "{y}"}])
+def test_a_declaration_with_an_unknown_field_is_refused(mistake):
+    with pytest.raises(TypeError, match="field"):
+        answers(Square, **mistake)(Squared)
+
+
+@pytest.mark.parametrize(
+    ("commands", "summary", "label"),
+    [
+        (["cut {p1} | {p2,p3,p4,p5}"], "partition p1 | p2-p5", "cut off"),
+        (["cut {p1,p2} | {p3,p4} | {p5}"], "partition p1,p2 | p3,p4 | p5", "side 1"),
+        (["cut p1>p2", "cut p1>p3"], "cut p1>p2,p3", "link cut"),
+        (["cut p1>p2", "cut p2>p1"], "cut p1<>p2", "link cut"),
+        (["cut {p1} | {p2,p3,p4,p5}", "heal p1>p2"], "cut p1<>p3,p4,p5 p2>p1", "link cut"),
+    ],
+)
+def test_cuts_are_described_as_sides_or_as_links(commands, summary, label):
+    world = played("raft", *commands, n=5).world
+    assert (fault_summaries(world)[0], partition_of(world).labels["p1"]) == (summary, label)
+
+
+@pytest.mark.parametrize("n", [3, 7, 50])
+def test_the_leader_the_partition_and_the_request_fit_in_any_room(n):
+    others = ",".join(f"p{i}" for i in range(2, n + 1))
+    request = 'ask p1 Submit command="日本語"'
+    session = played("raft", RUN, f"cut {{p1}} | {{{others}}}", "crash p2", request, n=n)
+    for columns, rows in ((46, 5), (70, 10), (116, 30)):
+        lines = drawn(session, columns, rows)
+        assert len(lines) <= rows and max(map(length, lines)) <= columns
+        text = "\n".join(map(plain, lines))
+        assert all(part in text for part in ("★ p1", "✖ p2", "cut off", "pending"))
