@@ -47,8 +47,8 @@ TUNING = (
 )
 
 HELD_OUT = (
-    Planted("raft_always_truncates", "raft",
-            "if index > len(self.log) or self.term_at(index) != entry[0]:", "if True:"),
+    Planted("raft_keeps_match_index", "raft",
+            "self.match_index = Map()", "pass"),
     Planted("raft_counts_old_followers", "raft",
             "self.votes = frozenset({self.pid})", "self.votes |= {self.pid, *self.match_index}"),
     Planted("raft_follows_old_leader", "raft",

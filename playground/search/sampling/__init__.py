@@ -8,6 +8,7 @@ inputs       the workload, repeated and varied
 traitors     what Byzantine nodes send
 adversary    the moves that strategies are made of
 strategies   the portfolio
+features     abstractions of states and steps
 corpus       runs that ended in rare states
 convergence  continues a run without faults, towards its goals
 fuzzer       numbered batches of runs

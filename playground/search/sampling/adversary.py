@@ -34,6 +34,9 @@ from playground.search.sampling.limits import Limits
 from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.traitors import improvised
 
+PROBES = 4
+"""Candidates that a move tries, to find one with an effect."""
+
 ENDLESS = 300
 """Choices in a row, or batches of messages in one round, after which a run moves on."""
 
@@ -56,8 +59,8 @@ class Rates(NamedTuple):
     @classmethod
     def draw(cls, random: Random) -> Rates:
         return cls(
-            duplicate=random.choice((0, 0, 0.3)),
-            crash_point=random.choice((0, 0, 0, 0, 0.03, 0.2)),
+            duplicate=random.choice((0, 0, 0, 0.3)),
+            crash_point=random.choice((0, 0, 0, 0, 0, 0, 0.03, 0.2)),
             reboot=random.choice((1, 1, 0.5)),
             loss=random.choice((0.1, 0.5, 0.9)),
             improvise=random.choice((0, 0.3, 0.9)),
@@ -131,7 +134,23 @@ class Adversary:
             self.fresh.pop()
         return self.event(Deliver(envelope))
 
+    def deliver_stale(self, side: Sequence[Pid], kind: type | None = None) -> bool:
+        """Deliver a delayed message, or an earlier one again.  Nodes ignore most of these, so a few
+        are tried for one that changes its receiver; the others stay for later."""
+        run = self.run
+        old = dict.fromkeys(run.network + (run.delivered() if self.limits.replays else []))
+        for envelope in self.fresh:
+            old.pop(envelope, None)
+        fitting = [e for e in old if e.dst in side and kind in (None, type(e.message))]
+        for envelope in self.random.sample(fitting, min(len(fitting), PROBES)):
+            if run.model.fifo or run.would_change_receiver(envelope):
+                if envelope not in run.network:
+                    run.duplicate_earlier(envelope)
+                return self.deliver(envelope)
+        return False
+
     def deliver_delayed(self, side: Sequence[Pid]) -> None:
+        """Deliver any message in flight, even one that only draws a reply."""
         if delayed := [e for e in self.run.network if e.dst in side]:
             self.deliver(self.random.choice(delayed))
 
@@ -176,6 +195,20 @@ class Adversary:
             self._end_round()
         elif timers:
             self.event(self.random.choice(timers))
+
+    def suspect(self, side: Sequence[Pid]) -> None:
+        """Prefer a timer that changes its node, such as an election timeout, to a retransmission.
+        Sometimes it expires at every node, as a view change requires."""
+        run = self.run
+        timers = [fire for pid in side for fire in run.timers(pid)]
+        self.random.shuffle(timers)
+        fire = next(filter(run.changes_node, timers), None)
+        if fire is None or run.model.timing != "async":
+            self.timeout(side)
+            return
+        everywhere = self.random.random() < (0.6 if self.limits.byzantine else 0.1)
+        for each in [t for t in timers if t.timer == fire.timer] if everywhere else [fire]:
+            self.event(each)
 
     def _end_round(self) -> None:
         self._flush()
@@ -234,7 +267,8 @@ class Adversary:
     def oracle(self, side: Sequence[Pid]) -> None:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
         run, random = self.run, self.random
-        kind, takers = random.choice(list(self.limits.takers.items()))
+        kinds = list(self.limits.takers.items())  # the first is the most disruptive
+        kind, takers = kinds[0] if random.random() < 0.7 else random.choice(kinds)
         informed = [pid for pid in takers if pid in side]
         if not informed:
             return
@@ -255,30 +289,37 @@ class Adversary:
         idle = [pid for pid in side if run.body(pid).program is None]
         options: list[Ask | Request] = [ask for pid in side if (ask := run.next_input(pid))]
         options += [ask for ask in self.unasked if ask.pid in idle]
-        if self.serial < self.quota and (not options or self.random.random() < 0.6):
+        if self.serial < self.quota and (not options or self.random.random() < 0.8):
             options += [request for request in self.requests if request.pid in idle]
-        if options:
-            chosen = self.random.choice(options)
-            if isinstance(chosen, Request):
-                self.request(chosen)
-            elif self.event(chosen) and chosen in self.unasked:
-                self.unasked.remove(chosen)
+        tried = self.random.sample(options, min(len(options), self.random.choice((1, PROBES))))
+        asks = [self._invent(each) if isinstance(each, Request) else each for each in tried]
+        possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
+        if possible:  # a leader sends more on a request than a node that only queues it
+            self._give(max(possible, key=lambda ask: len(run.reaction(ask.pid, ask).sent)))
+
+    def _give(self, ask: Ask) -> None:
+        if ask in self.unasked:
+            self.unasked.remove(ask)
+        elif ask != self.run.next_input(ask.pid):
+            self.serial += 1 + len(ask.then)
+        self.event(ask)
 
     def ask_workload(self) -> None:
         self.unasked = [ask for ask in self.unasked if not self.event(ask)]
 
     def request(self, request: Request) -> None:
+        if ask := self._invent(request):
+            self._give(ask)
+
+    def _invent(self, request: Request) -> Ask | None:
         """Make up an input.  Its class or its handler may refuse it with a ValueError."""
         try:
             ask = request.draw(self.random, self.serial)
-            if not (self.limits.allows(self.run, ask) and self.run.has_effect(ask)):
-                return
+            return ask if self.limits.allows(self.run, ask) and self.run.has_effect(ask) else None
         except ValueError:
-            return
+            return None
         except Raised as raised:
             failed = raised.__cause__
             if isinstance(failed, HandlerFailed) and isinstance(failed.cause, ValueError):
-                return
+                return None
             raise
-        self.serial += len(request.templates)
-        self.event(ask)

@@ -3,16 +3,12 @@ things in a row."""
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Hashable
 from dataclasses import dataclass
 from random import Random
-from typing import Any
 
-from playground.protocol import Pid
-from playground.protocol.roles import stack
 from playground.search.sampling.adversary import Adversary
-from playground.search.sampling.run import Run
+from playground.search.sampling.features import Features
 
 TOURNAMENT = 4
 """Entries that are compared to pick one."""
@@ -30,49 +26,47 @@ class _Entry:
         return self.visits + len(self.adversary.run.log) / STEPS_PER_VISIT
 
 
-class Corpus:
-    """The shortest known run to each abstract state."""
+class _Pool:
+    """The shortest known run with each feature."""
 
     def __init__(self) -> None:
-        self._by_shape: dict[Hashable, _Entry] = {}
-        self._entries: list[_Entry] = []
-        self._fields: dict[tuple[Pid, int], list[tuple[str, Any]]] = {}
+        self._by_feature: dict[Hashable, _Entry] = {}
+        self.entries: list[_Entry] = []
 
-    def __len__(self) -> int:
-        return len(self._entries)
-
-    def add(self, adversary: Adversary) -> None:
-        shape = self._shape(adversary.run)
-        entry = self._by_shape.get(shape)
+    def add(self, feature: Hashable, adversary: Adversary) -> None:
+        feature = feature, bool(adversary.run.corrupt)
+        entry = self._by_feature.get(feature)
         if entry is None:
-            entry = self._by_shape[shape] = _Entry(adversary.fork())
-            self._entries.append(entry)
+            entry = self._by_feature[feature] = _Entry(adversary)
+            self.entries.append(entry)
         else:
             entry.visits += 1
             if len(adversary.run.log) < len(entry.adversary.run.log):
-                entry.adversary = adversary.fork()
+                entry.adversary = adversary
+
+
+class Corpus:
+    """States and steps have separate pools, as there are far more kinds of state."""
+
+    def __init__(self, features: Features) -> None:
+        self._features = features
+        self._states, self._steps = _Pool(), _Pool()
+
+    def __bool__(self) -> bool:
+        return bool(self._steps.entries)
+
+    def add(self, adversary: Adversary) -> None:
+        """Record what a run has done since it was last added."""
+        run = adversary.run
+        if run.changes:
+            saved = adversary.fork()
+            self._states.add(self._features.of_state(run), saved)
+            for feature in dict.fromkeys(map(self._features.of_change, run.changes)):
+                self._steps.add(feature, saved)
+            run.changes.clear()
 
     def pick(self, random: Random) -> Adversary:
-        entry = min(random.choices(self._entries, k=TOURNAMENT), key=_Entry.cost)
+        pool = self._steps if random.random() < 0.5 else self._states
+        entry = min(random.choices(pool.entries, k=TOURNAMENT), key=_Entry.cost)
         entry.visits += 1
         return entry.adversary.fork()
-
-    def _shape(self, run: Run) -> Hashable:
-        """For each variable, how many nodes agree on it.  Names and actual values are left out, or
-        every new term would look like progress."""
-        rows = [
-            self._variables(run, pid, body) for pid, body in zip(run.pids, run.bodies, strict=True)
-        ]
-        counts: dict[tuple[str, Any], int] = defaultdict(int)
-        for row in rows:
-            for field in row:
-                counts[field] += bool(field[1])
-        return tuple(sorted(tuple([counts[field] for field in row]) for row in rows))
-
-    def _variables(self, run: Run, pid: Pid, body: int) -> list[tuple[str, Any]]:
-        found = self._fields.get((pid, body))
-        if found is None:
-            parts = [part for _, part in stack(run.body(pid).role)]
-            found = [(name, getattr(part, name)) for part in parts for name in part.variables()]
-            self._fields[pid, body] = found
-        return found

@@ -18,20 +18,18 @@ from playground.search.sampling.adversary import Adversary
 from playground.search.sampling.checker import Checker, Violated
 from playground.search.sampling.convergence import Stall, stall
 from playground.search.sampling.corpus import Corpus
+from playground.search.sampling.features import Features
 from playground.search.sampling.limits import Limits
 from playground.search.sampling.plan import Plan
 from playground.search.sampling.run import Run, Runner
 from playground.search.sampling.strategies import PHASES, Strategy
 from playground.search.sampling.traitors import corruptions
 
-FIRST_BATCH, LARGEST_BATCH = 4_000, 64_000
-"""Steps in a batch.  They double: small ones answer quickly, large ones build a richer corpus."""
+FIRST_BATCH, LATER_BATCHES = (3_000, 0.3), (30_000, 0.06)
+"""The steps in a batch, and the share of them that goes to liveness checks."""
 
 LONGEST_RUN = 600
 """Steps after which a run starts no further phase."""
-
-LIVENESS_SHARE = 0.15
-"""The share of all steps that goes to liveness checks."""
 
 CHECK_COST = 10
 """Steps that are charged for a liveness check besides those it takes."""
@@ -101,6 +99,7 @@ class Fuzzer:
 
     def _empty_cache(self) -> None:
         self.runner = Runner(_Reactions(self.plan.start, trusting=True))
+        self._features = Features(self.runner.behaviour)
         self._checker = Checker(self.runner.behaviour, self.plan.properties)
 
     def batch(self, seed: int, number: int, tally: Tally, poll: Callable[[], None]) -> None:
@@ -108,7 +107,7 @@ class Fuzzer:
         `tally` is up to date whenever it is called."""
         if self.runner.behaviour.calls > CACHED_REACTIONS:
             self._empty_cache()
-        runner, random, corpus = self.runner, Random(f"{seed} {number}"), Corpus()
+        runner, random, corpus = self.runner, Random(f"{seed} {number}"), Corpus(self._features)
         effort = tally.effort
 
         def report() -> None:
@@ -116,17 +115,23 @@ class Fuzzer:
             poll()
 
         runner.steps, runner.poll = 0, report
-        size, on_liveness = min(FIRST_BATCH << min(number, 16), LARGEST_BATCH), 0
+        (size, share), on_liveness = LATER_BATCHES if number else FIRST_BATCH, 0
         while runner.steps + effort.runs < size:  # runs count too, as they may have no steps
             report()
             effort.runs += 1
-            liveness = bool(self._checker.goals) and on_liveness < LIVENESS_SHARE * runner.steps
-            resume = not liveness and len(corpus) > 0 and random.random() < 0.6
+            liveness = bool(self._checker.goals) and on_liveness < share * runner.steps
+            resume = not liveness and bool(corpus) and random.random() < 0.75
             adversary = corpus.pick(random) if resume else self._adversary(random)
             try:
-                if not resume:
+                if resume:
+                    adversary.quota = 8
+                else:
                     self._begin(adversary, liveness)
-                phases = 8 if resume else random.choice((2, 5, 12) if liveness else (8, 16, 30))
+                phases = (
+                    random.choice((3, 6, 10))
+                    if resume
+                    else random.choice((2, 5, 12) if liveness else (6, 12, 24))
+                )
                 self._explore(adversary, corpus, phases)
                 if liveness:
                     before = runner.steps
@@ -154,7 +159,7 @@ class Fuzzer:
             adversary.drift([pid])
         # Other inputs, such as removing a server, may rightly put a goal out of reach.
         adversary.requests = inputs.repeats if liveness else inputs.select(random)
-        adversary.quota = random.choice((0, 2, 4, 8, 8))
+        adversary.quota = random.choice((0, 3, 8, 8, 8))
         rounds = run.model.timing == "rounds"  # such protocols expect inputs before round 1
         if rounds:
             for _ in range(random.choice((0, len(run.pids)))):
@@ -165,15 +170,13 @@ class Fuzzer:
     def _explore(self, adversary: Adversary, corpus: Corpus, phases: int) -> None:
         run, random = adversary.run, adversary.random
         # Checks cost more than steps, and most violations persist.  Some runs check every state.
-        run.stride = random.choice((1, 8, 8, 16, 16, 32, 32, 32))
+        run.stride = random.choice((1, 4, 16, 16, 64, 64, 64, 64))
         strategy, phase = Strategy(adversary), random.choice(PHASES)
         for _ in range(phases):
             if len(run.log) > LONGEST_RUN:
                 break
-            before = len(run.log)
             phase(strategy)
-            if len(run.log) > before:
-                corpus.add(adversary)
+            corpus.add(adversary)
         run.check()
 
     def _check_liveness(self, adversary: Adversary, tally: Tally) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from playground.core import Action, Ask, Crash, Drop, Duplicate, Elapse, Envelope, Forge, Recover
 from playground.core.assumptions import bearable, counted
+from playground.core.world import moving
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
@@ -21,6 +22,7 @@ class Limits:
 
     counted    the nodes whose faults count towards the model's bounds
     byzantine  how many of them may be traitors
+    replays    a message that was delivered may arrive again at any later time
     takers     the nodes that accept each kind of oracle report
     """
 
@@ -31,6 +33,9 @@ class Limits:
         self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
         self.counted = frozenset(counted(start)).intersection(self.processes)
         self.byzantine = bearable(start)
+        model, rules = self.model, start.rules
+        noticed = model.fifo or model.capacity or model.makes("synchrony") or moving(rules.observed)
+        self.replays = "duplicating" in model.links and not (noticed or rules.memory)
         self.takers: dict[type[Input], list[Pid]] = {
             kind: pids
             for kind in (Appoint, Accuse, Clear, NewView)

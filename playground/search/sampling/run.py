@@ -41,6 +41,9 @@ from playground.values import replace
 POLL = 32
 """Steps between two calls of `Runner.poll`."""
 
+Change = tuple[int, int, Action, int]
+"""A node, its state, an action and the different state that it led to, all but one as numbers."""
+
 
 class Agenda(NamedTuple):
     """What a node can do by itself in one state.
@@ -108,6 +111,7 @@ class Run:
     """One run from the runner's world.
 
     network  the messages in flight, oldest first
+    changes  of nodes, since the run was forked or the list was cleared
     stride   invariants are checked after this many steps that changed something
     """
 
@@ -121,12 +125,14 @@ class Run:
         self.down, self.corrupt = start.down, start.corrupt
         self.now = start.time.now if start.time else None
         self.log: list[Action] = []
+        self.changes: list[Change] = []
         self._changed = False
         self._unchecked = 0
 
     def fork(self) -> Run:
         other = copy(self)
         other.bodies, other.network, other.log = self.bodies[:], self.network[:], self.log[:]
+        other.changes = []
         return other
 
     def snapshot(self) -> Snapshot:
@@ -228,6 +234,28 @@ class Run:
         changed = done.body != self.bodies[self.runner.index[pid]]
         return bool(changed or done.effects or done.facts or done.told)
 
+    def changes_node(self, action: Action) -> bool:
+        pid = node_of(action)
+        return self.reaction(pid, action).body != self.bodies[self.runner.index[pid]]
+
+    def would_change_receiver(self, envelope: Envelope) -> bool:
+        """Would a message change its receiver or make it raise?  It need not be in flight."""
+        if not self.reaches(envelope) or self.agenda(envelope.dst).options:
+            return False
+        try:
+            return self.changes_node(Deliver(envelope))
+        except Raised:
+            return True
+
+    def delivered(self) -> list[Envelope]:
+        return [action.envelope for action in self.log if type(action) is Deliver]
+
+    def duplicate_earlier(self, envelope: Envelope) -> None:
+        """Rewrite the run so that a delivered message had been duplicated.  This is valid only
+        where a message can stay in flight unnoticed."""
+        self.log.insert(self.log.index(Deliver(envelope)), Duplicate(envelope))
+        self.network.append(envelope)
+
     def apply(self, action: Action) -> Sequence[Envelope]:
         """Take an enabled action and return the messages it sent.  Raises Violated or Raised."""
         runner = self.runner
@@ -286,6 +314,7 @@ class Run:
     def _react(self, pid: Pid, action: Action) -> Sequence[Envelope]:
         done, i = self.reaction(pid, action), self.runner.index[pid]
         if done.body != self.bodies[i]:
+            self.changes.append((i, self.bodies[i], action, done.body))
             self.bodies[i], self._changed = done.body, True
             if self.body(pid).down != (pid in self.down):
                 self.down ^= {pid}

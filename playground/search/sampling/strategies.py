@@ -8,10 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from playground.core import Envelope
 from playground.protocol import Pid
 from playground.search.sampling.adversary import Adversary, Rates
 
-Move = Callable[[Sequence[Pid]], None]
+Move = Callable[[Sequence[Pid]], object]
 
 BURST = 80
 """Deliveries in one phase, at most."""
@@ -30,17 +31,20 @@ class Strategy:
         choice = self.random.choice
         adversary.rates = Rates.draw(self.random)
         self.side: Sequence[Pid] = self.run.pids
-        self.stale = choice((0, 0, 0.2))
+        self.stale = choice((0, 0, 0.2, 0.7))
+        self.hold = choice((0.1, 0.3, 0.45))
         self.lies = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
         self.delay = choice((0, 0.1, 0.3, 0.5))
         self.calm = choice((0.5, 0.75, 0.9))
         weights: dict[Move, float] = {
-            adversary.timeout: choice((0.3, 1, 3, 3)),
+            adversary.timeout: choice((0.3, 0.3, 2)),
+            adversary.suspect: choice((0.3, 2, 3)),
             adversary.ask: choice((1, 3)),
-            adversary.crash: choice((0, 0, 0.3, 1)),
-            adversary.deliver_delayed: choice((0, 1, 2)),
-            adversary.release: choice((0, 0, 1)),
-            adversary.oracle: choice((0, 1, 3)) if adversary.limits.takers else 0,
+            adversary.crash: choice((0, 0, 0.3, 2)),
+            adversary.deliver_stale: choice((0, 1)),
+            adversary.deliver_delayed: choice((0, 0.5, 1)),
+            adversary.release: choice((0, 0, 0.5)),
+            adversary.oracle: choice((0.3, 3, 5)) if adversary.limits.takers else 0,
             adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
         }
         self._moves, self._weights = list(weights), list(weights.values())
@@ -49,14 +53,14 @@ class Strategy:
         """Interleave single deliveries and faults, without any partition."""
         adversary, random = self.adversary, self.random
         self.side = self.run.pids
-        for _ in range(8):
+        for _ in range(5):
             self._lie()
             if not adversary.fresh or random.random() > self.calm:
                 self._move()(self.side)
             elif random.random() < self.delay:
                 adversary.take_fresh()
             else:
-                adversary.deliver(adversary.take_fresh())
+                self._deliver(adversary.take_fresh())
 
     def partition(self) -> None:
         """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
@@ -70,11 +74,8 @@ class Strategy:
                 self._lie()
                 if not adversary.fresh:
                     break
-                if random.random() < self.stale:
-                    adversary.deliver_delayed(self.side)
-                    left -= 1
-                elif (envelope := adversary.take_fresh()).dst in self.side:
-                    adversary.deliver(envelope)
+                if (envelope := adversary.take_fresh()).dst in self.side:
+                    self._deliver(envelope)
                     left -= 1
         adversary.fresh.clear()
 
@@ -98,30 +99,41 @@ class Strategy:
             envelope = adversary.take_fresh()
             kind, dst = type(envelope.message), envelope.dst
             if kind not in receivers:
-                held = random.random() < 0.3
+                held = random.random() < self.hold
                 receivers[kind] = (
                     random.sample(self.side, random.randrange(2)) if held else self.side
                 )
             if dst in receivers[kind]:
-                if random.random() < 2 * self.stale:
-                    alike = [
-                        e for e in self.run.network if e.dst == dst and type(e.message) is kind
-                    ]
-                    envelope = random.choice(alike or [envelope])
-                adversary.deliver(envelope)
+                self._deliver(envelope)
+            elif random.random() < self.stale / 2:  # the sender may take an old reply for a new one
+                adversary.deliver_stale([envelope.src])
+
+    def _deliver(self, envelope: Envelope) -> None:
+        """Deliver a message, or an older one of its kind in its place."""
+        adversary = self.adversary
+        if self.random.random() < self.stale:
+            adversary.fresh.append(envelope)  # so that it is not its own substitute
+            replaced = adversary.deliver_stale([envelope.dst], type(envelope.message))
+            adversary.fresh.remove(envelope)
+            if replaced:
+                return
+        adversary.deliver(envelope)
 
     def _move(self) -> Move:
         return self.random.choices(self._moves, self._weights)[0]
 
     def _repeats(self, move: Move) -> int:
         """With clocks, a partition has to outlast several heartbeats before anything expires."""
-        waits = self.run.now is not None and move == self.adversary.timeout
+        waits = self.run.now is not None and move in (
+            self.adversary.timeout,
+            self.adversary.suspect,
+        )
         return self.random.choice((1, 1, 3, 8)) if waits else 1
 
     def _repartition(self) -> None:
         pids = self.run.pids
         if self.random.random() < 0.55:
-            isolated = min(self.random.choice((0, 1, 1, (len(pids) - 1) // 2)), len(pids) - 1)
+            isolated = min(self.random.choice((0, 1, 1, 1, (len(pids) - 1) // 2)), len(pids) - 1)
             self.side = self.random.sample(pids, len(pids) - isolated)
 
     def _lie(self) -> None:
@@ -130,4 +142,4 @@ class Strategy:
                 self.adversary.lie(self.side)
 
 
-PHASES = (Strategy.scatter, Strategy.partition, Strategy.hold_kinds, Strategy.hold_kinds)
+PHASES = (Strategy.scatter, Strategy.partition, Strategy.partition, *[Strategy.hold_kinds] * 3)

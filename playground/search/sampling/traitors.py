@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from random import Random
 from typing import Any
 
-from playground.core import Corrupt, Deliver, Envelope
+from playground.core import Corrupt, Envelope
 from playground.protocol import Pid, Signed
 from playground.search.sampling.limits import Limits
 from playground.search.sampling.run import Run
@@ -33,7 +33,7 @@ def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
 def improvised(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope | None:
     """Make a lie from a message of this run, which reaches views and certificates that no prepared
     list has.  It is repeated in a traitor's name, or mixed with another message of its kind."""
-    seen = [action.envelope for action in run.log if type(action) is Deliver]
+    seen = run.delivered()
     recent = seen[-RECENT:] + run.network[-RECENT:]
     if not recent:
         return None

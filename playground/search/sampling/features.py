@@ -1,0 +1,72 @@
+"""Abstractions of states and steps, by which the corpus tells rare runs from ordinary ones.
+
+They keep relations and leave out names and actual values; otherwise every new term would look like
+a discovery.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Hashable
+from typing import Any
+
+from playground.core import Action, Deliver, Fire
+from playground.protocol.roles import stack
+from playground.search.packed.behaviour import Behaviour
+from playground.search.sampling.run import Change, Run
+
+
+class Features:
+    def __init__(self, behaviour: Behaviour) -> None:
+        self._behaviour = behaviour
+        self._variables: dict[tuple[int, int], dict[str, Any]] = {}
+        self._changes: dict[Change, Hashable] = {}
+
+    def of_state(self, run: Run) -> Hashable:
+        """For each variable, how many nodes agree on it."""
+        rows = [self._of(i, body).items() for i, body in enumerate(run.bodies)]
+        counts = Counter([field for row in rows for field in row if field[1]])
+        return tuple(sorted(tuple([counts.get(field, 0) for field in row]) for row in rows))
+
+    def of_change(self, change: Change) -> Hashable:
+        """The kind of event, and how each variable changed.  A vote from an older term that is
+        counted, or a log that loses entries, is a feature of its own."""
+        found = self._changes.get(change)
+        if found is None:
+            i, before, action, after = change
+            old, new = self._of(i, before), self._of(i, after)
+            moved = [(n, _relation(old.get(n), v)) for n, v in new.items() if v != old.get(n)]
+            found = self._changes[change] = (_event(action, old), *moved)
+        return found
+
+    def _of(self, i: int, body: int) -> dict[str, Any]:
+        found = self._variables.get((i, body))
+        if found is None:
+            found = self._variables[i, body] = {}
+            for path, part in stack(self._behaviour.bodies[i][body].role):
+                for name in part.variables():
+                    found[f"{path[0]}.{name}" if name in found else name] = getattr(part, name)
+        return found
+
+
+def _event(action: Action, variables: dict[str, Any]) -> Hashable:
+    if isinstance(action, Deliver):
+        message = action.envelope.message
+        shared = [name for name in message.names() if name in variables]
+        return type(message), *[_relation(variables[n], getattr(message, n)) for n in shared]
+    return type(action.timer.bare) if isinstance(action, Fire) else type(action)
+
+
+def _relation(old: Any, new: Any) -> str:
+    if old == new:
+        return "same"
+    if not old or not new:
+        return "more" if new else "cleared"
+    if isinstance(old, dict) and isinstance(new, dict):
+        old, new = old.items(), new.items()
+    try:
+        if not isinstance(old, str):
+            return "more" if old < new else "less" if new < old else "other"
+    except TypeError:
+        pass
+    return "other"
