@@ -42,11 +42,12 @@ def answers(
     final     it also answers later requests, as the decision of consensus does
     refusal   the request has failed
     """
-    if not requests or not all(isinstance(r, type) and issubclass(r, Input) for r in requests):
+    if not requests or not all(Input in getattr(r, "__mro__", ()) for r in requests):
         raise TypeError("@answers takes Input classes, as in @answers(Read)")
 
     def declare(output: Out) -> Out:
-        for kind in (output, *requests):
+        kinds: list[type[Input | Output]] = [output, *requests]
+        for kind in kinds:
             if same and same not in kind.names():
                 raise TypeError(f"@answers: {kind.__name__} has no field {same!r}")
         try:
@@ -100,5 +101,5 @@ def expects_reply(request: Input) -> bool:
     return not hasattr(request, "__no_reply__")
 
 
-def is_one_at_a_time(request: Input) -> bool:
+def is_one_at_a_time(request: Input | type[Input]) -> bool:
     return hasattr(request, "__one_at_a_time__")

@@ -90,8 +90,8 @@ class ClusterMap:
             sign, words, tag = self._badges[pid]
             inner = len(span) - 1 - 2 * boxed
             if boxed:
-                for cells, (left, fill, right) in zip(grid, BOX, strict=True):
-                    _put(cells, span.start, left + fill * inner + right, tag or "frame")
+                for cells, edge in zip(grid, BOX, strict=True):
+                    _put(cells, span.start, edge[0] + edge[1] * inner + edge[2], tag or "frame")
                 _put(grid[-1], self._x(pid), "┬", tag or "frame")
             detail = SEPARATOR.join(words[1:])
             texts = f"{sign} {pid}", words[0], detail if width(detail) <= inner else words[1]

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 
 from playground.core import World
 from playground.core.assumptions import counted
 from playground.core.network import Link
-from playground.protocol import Pid
+from playground.protocol import Pid, Role
 from playground.values import Map, Record
 
 CUT_OFF, LINK_CUT = "cut off", "link cut"
@@ -54,7 +55,11 @@ def partition_of(world: World) -> Partition:
 
 def _servers(world: World) -> frozenset[Pid]:
     nodes = world.nodes
-    return frozenset(pid for pid in counted(world) if type(nodes[pid]).__name__ != "Client")
+    return frozenset(pid for pid in counted(world) if not _is_client(nodes[pid]))
+
+
+def _is_client(node: Role) -> bool:
+    return any(role.__name__ in ("Client", "Reader", "Writer") for role in type(node).__mro__)
 
 
 def _partition(pids: tuple[Pid, ...], cuts: frozenset[Link], servers: frozenset[Pid]) -> Partition:
@@ -92,8 +97,10 @@ def _components(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[tuple[Pid, ...
 
 
 def _links(pids: Sequence[Pid], cuts: set[Link]) -> Iterator[str]:
-    for index, src in enumerate(pids):
-        if both := [dst for dst in pids[index:] if {(src, dst), (dst, src)} <= cuts]:
+    degree, rest = Counter(src for src, _ in cuts), [*pids]
+    for src in sorted(pids, key=lambda pid: -degree[pid]):  # the fewest entries
+        rest.remove(src)
+        if both := [dst for dst in rest if {(src, dst), (dst, src)} <= cuts]:
             yield f"{src}<>{node_list(both)}"
         if one_way := [dst for dst in pids if (src, dst) in cuts and (dst, src) not in cuts]:
             yield f"{src}>{node_list(one_way)}"

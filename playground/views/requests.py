@@ -47,7 +47,7 @@ def outcome(request: ClientRequest, state: State) -> Outcome:
         return stuck
     if request.crashed and not field:
         return Outcome("?", f"no reply: {pid} crashed", "warn")
-    why = _unreachable(state).get(pid)
+    why = _unreachable(state).get(pid, "")
     return Outcome("…", f"pending: {pid} is {why}" if why else "pending", "warn")
 
 

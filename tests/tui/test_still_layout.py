@@ -71,6 +71,13 @@ async def test_a_key_for_messages_reveals_the_queue():
 
 
 @on_screen
+async def test_the_code_trace_of_a_past_step_is_reachable_on_80x24():
+    async with playing(size=(80, 24), until=1) as d:
+        await d.press("3", "M", "tab", "end")
+        assert d.app.focused.id == "moment" and "self." in d.text()
+
+
+@on_screen
 async def test_the_result_column_and_the_answer_fit_on_100x30():
     async with playing("om1_n4_commander", (100, 30), until=11) as d:
         await d.press("space")

@@ -115,6 +115,16 @@ def test_cuts_are_described_as_sides_or_as_links(commands, summary, label):
     assert (fault_summaries(world)[0], partition_of(world).labels["p1"]) == (summary, label)
 
 
+def test_clients_that_reach_both_sides_do_not_hide_a_partition():
+    partition = partition_of(played("dynamo", "cut {n2} | {n1,n3,n4,n5}").world)
+    assert partition.labels == {"n2": "cut off"} and partition.bridges == ("w1", "r1")
+
+
+def test_a_refused_request_is_marked():
+    session = played("atm_bank", "ask atm Withdraw amount=9999", RUN)
+    assert outcome(session.state.requests[0], session.state)[:2] == ("✗", "declined")
+
+
 @pytest.mark.parametrize("n", [3, 7, 50])
 def test_the_leader_the_partition_and_the_request_fit_in_any_room(n):
     others = ",".join(f"p{i}" for i in range(2, n + 1))

@@ -313,7 +313,7 @@ def suited(timing: str, scripted: bool, liars: bool = False) -> list[UserAction]
         if action.id == wanted:
             action = replace(action, footer=82)
         elif action.id == "corrupt" and liars:
-            action = replace(action, footer=81, label="traitor")
+            action = replace(action, footer=81 if scripted else 68, label="traitor")
         elif action.id == "next" and not scripted:
             action = replace(action, label="step")
         elif action.id == "run" and not scripted:
