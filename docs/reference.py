@@ -16,6 +16,7 @@ from playground.catalog import scenarios
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
 from playground.session_search.search_request import BOUNDS
+from playground.text.command_help import NOTATION, SCREEN
 from playground.text.grammar import WORDS
 from playground.text.terms import TERMS
 from playground.tui.dialogs.pages import SIGNS
@@ -44,71 +45,6 @@ and a test compares it with the program.
 [Commands](#commands) · [The notation](#the-notation) · [Keys](#keys) ·
 [Signs on the screen](#signs-on-the-screen) · [The config file](#the-config-file)
 """
-
-NOTATION: tuple[tuple[str, str], ...] = (
-    ("deliver m12", "the message m12 arrives"),
-    ("deliver Prepare p1>*", "all Prepare messages from p1 arrive, oldest first"),
-    ("deliver Accept p1>a1,a2 n=(1, p1)", "one from p1 to each of these arrives, with this field"),
-    ("drop m12", "it is lost"),
-    ("duplicate m12", "a copy of it, m12', is under way as well"),
-    ("hold m12", "no schedule delivers it until it is released"),
-    ("release m12", "it is no longer held"),
-    ("edit m12 n=(9, p2)", "its contents are changed"),
-    ("forge Accept p1>a2 n=(9, p1) value=X", "a message from p1 that p1 never sent"),
-    ("forge slots.2.Decide p1>p2 value=X", "the same for one of many layers"),
-    ("replay m3", "a message of the past is sent once more"),
-    ("replay m3 to=a2", "the same, to another node"),
-    ("ask p1 Propose value=A", "a node gets an input"),
-    (
-        "ask c1 Read then Write value=A",
-        "a client gets one input after the other, once it is answered",
-    ),
-    ("fire p1 Retry", "a timer fires"),
-    ("choose p1 Coin side=heads", "a node that has to choose gets this option"),
-    ("crash a1", "the node crashes, and forgets what is not on disk"),
-    ("crash a1 after=1", "it crashes in the middle of its next step, after the first effect"),
-    ("recover a1", "it comes back with its disk"),
-    ("recover a1 amnesia", "it comes back without its disk"),
-    (
-        "corrupt a3 silent",
-        "it turns traitor and follows a strategy; without one, you hold its keys",
-    ),
-    ("corrupt a3 silent to=p1,p2", "it sends these nothing from now on, and goes on otherwise"),
-    ("corrupt version=A wrong", "so do all nodes that have this constant, such as one program"),
-    ("cut {p1,a1} | {a2,a3}", "no message passes between the two sides"),
-    ("cut p1>a2", "no message passes in this direction"),
-    ("heal", "all links work again; heal p1>a2 heals one"),
-    ("suspect p1 p2", "the failure detector of p1 suspects p2; with * for p1, everybody's does"),
-    ("trust p1 p2", "it trusts p2 again"),
-    ("leader p1 p2", "the detector of p1 names p2 as the leader"),
-    ("tick", "the round ends, in models with rounds"),
-    ("advance 10", "so much time passes, in models with clocks"),
-    ("clock p1 rate=0.5", "a local clock goes wrong: rate=, offset= or strobe"),
-    ("step", "one step of the fair schedule"),
-    ("run fifo 20", "20 steps of it"),
-    ("run live 100", "up to 100 steps of the live schedule, like a real cluster"),
-    ("run bivalent 100", "100 steps that keep two decisions possible, if there is a way"),
-    ("seed 7 random 100", "100 random steps; the same seed gives the same ones"),
-    ("finish", "heal and release everything, and run fairly to the end"),
-    ("undo 10", "go back ten steps; undo alone goes back one"),
-    ("redo", "go forward again"),
-    ("bookmark here", "give this moment a name"),
-    ("goto here", "go to a bookmark, a step, or the end of a branch (goto b2)"),
-)
-
-SCREEN: tuple[tuple[str, str], ...] = (
-    ("until p1.phase == done", "run fairly until a condition holds"),
-    (
-        "search agreement crashes=1",
-        "search for a violation: of a property or, without a name, of any",
-    ),
-    ("reach chosen", "find the shortest way to a goal"),
-    ("way p1.phase == done", "find the shortest way to a condition"),
-    ("show duel", "find a short way to something worth seeing"),
-    ("changed 3 7", "tell what is different between two moments"),
-    ("save lesson.toml", "save the session as a scenario"),
-)
-"""What the command line on the screen takes besides."""
 
 CONDITIONS = (
     "p1.phase == done", "Promise in flight", "a1 down", "p1 decided", "agreement violated",

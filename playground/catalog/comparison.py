@@ -58,6 +58,7 @@ class Comparison(msgspec.Struct, forbid_unknown_fields=True):
     lesson: str = ""
     seeds: list[str] = []
     start: Annotated[int, msgspec.Meta(ge=0, description="the screen opens after this step")] = 0
+    recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
 
 
 class MoreLanes(msgspec.Struct, forbid_unknown_fields=True):

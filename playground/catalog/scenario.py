@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path, PureWindowsPath
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 import msgspec
 
@@ -94,6 +94,13 @@ class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     par: Annotated[int, msgspec.Meta(ge=0, description="moves of a shortest solution")]
 
 
+class Exercise(msgspec.Struct, forbid_unknown_fields=True):
+    """Something that the screen waits for the user to do, after the script."""
+
+    action: Literal["deliver", "drop", "duplicate", "forge", "cut", "undo"]
+    say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
+
+
 class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     title: str
     protocol: str
@@ -106,6 +113,8 @@ class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     end: Annotated[dict[str, Any], msgspec.Meta(description="what must be true at the end")] = {}
     challenge: Challenge | None = None
     solves: Annotated[str, msgspec.Meta(description="the challenge that this was saved in")] = ""
+    recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
+    exercise: list[Exercise] = []
 
 
 class ScenarioFile(Record):

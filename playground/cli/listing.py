@@ -13,20 +13,22 @@ JSON = Annotated[bool, typer.Option("--json", help="Print one JSON object.")]
 
 
 def command(as_json: JSON = False) -> None:
-    """List protocols, scenarios, comparisons and courses by family."""
+    """List protocols, scenarios, challenges, comparisons and courses by family."""
     protocols, lessons, lectures = protocol_index.titles(), scenarios.titles(), courses.titles()
     compared = {f"compare/{name}": title for name, title in comparisons.titles().items()}
+    challenges = {name: scenarios.title(path) for name, path in scenarios.challenges().items()}
     for name in protocol_index.offered():
         protocols.setdefault(name, "from another package")
     if as_json:
         told = {"protocols": protocols, "scenarios": lessons, "comparisons": compared}
-        told["courses"] = lectures
+        told |= {"courses": lectures, "challenges": challenges}
         emit({kind: _entries(titles) for kind, titles in told.items()})
         return
-    width = max(map(len, (*protocols, *lessons, *compared, *lectures)), default=0)
+    width = max(map(len, (*protocols, *lessons, *compared, *lectures, *challenges)), default=0)
     kinds = (
         ("protocols", protocols),
         ("scenarios", lessons),
+        ("to solve", challenges),
         ("side by side", compared),
         ("in the order of a lecture", lectures),
     )

@@ -17,7 +17,7 @@ class CommandEntry(NamedTuple):
 
 COMMANDS = {
     "open": CommandEntry("open_tui:command", ""),
-    "list": CommandEntry("listing:command", "List protocols and scenarios by family."),
+    "list": CommandEntry("listing:command", "List protocols, scenarios and challenges."),
     "explain": CommandEntry("explain:command", "Show the page of a protocol."),
     "play": CommandEntry(
         "play:command", "Play scenarios as plain text and check what they expect."

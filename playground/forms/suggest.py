@@ -76,7 +76,7 @@ def completions(session: Session, start: str) -> Iterator[str]:
     for line in dict.fromkeys((*_by_kind(session), *templates(session, start))):
         if line.startswith(start) and line != start:
             yield line
-    for word in (*WORDS, "until", "save", "changed", *VERBS):
+    for word in (*WORDS, "until", "save", "setup", "changed", *VERBS):
         if word.startswith(start) and word != start:
             yield word
 

@@ -32,7 +32,7 @@ def _refuse(message: str) -> NoReturn:
     raise TypeError(message)
 
 
-def _default(declared: object) -> object:
+def _default(declared: object) -> Any:
     if not isinstance(declared, Field):
         return declared
     factory = declared.default_factory

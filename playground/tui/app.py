@@ -188,9 +188,10 @@ class Playground(TypedAhead, Notices):
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
         name = event.book.name
+        until = 1 if name in menu_entries.FIRST else None
         try:
             if event.book.kind == "comparison":
-                self._put(compare.Compare(side_by_side(name)))
+                self._put(compare.Compare(side_by_side(name, until)))
             elif event.book.kind == "course":
                 file = course_file.load(courses.find(name))
                 self._put(course.Contents(course_file.CoursePlace(file)))
@@ -199,7 +200,7 @@ class Playground(TypedAhead, Notices):
             elif event.book.kind == "continue":
                 self._resume(journal.resuming(Path(name)))
             else:
-                self._begin(game.OpenSession.open(name))
+                self._begin(game.OpenSession.open(name, until))
         except BadInput as error:
             self.notify(visible(str(error)), severity="error", markup=False)
 

@@ -8,11 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from docs.reference import CONDITIONS, HERE, NOTATION, PAGES, SCREEN, unexplained
+from docs.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
 from playground.scripts import conditions
 from playground.session_search import search_request
+from playground.text.command_help import NOTATION, SCREEN
 from playground.text.grammar import parse
 from playground.tui.dialogs.pages import SIGNS
 from playground.tui.keys.actions import COMPARE, LECTURE, MENU, PLAY

@@ -52,7 +52,7 @@ async def test_a_challenge_says_when_it_is_solved_and_the_solution_can_be_graded
             d.play.commands.act(line)
         d.play.commands.act("deliver Reply p1>p2")
         await d.pilot.pause()
-        assert "solved in 3 moves: w saves it" in d.text()
+        assert "Solved in 3 moves. You made par." in d.text()
         d.play.commands.act("save mine")
         await d.until(Path("mine.toml").exists)
     assert run(["grade", "mine.toml"]) == 0

@@ -27,13 +27,13 @@ async def test_typing_filters_and_enter_opens() -> None:
         await d.press("enter")
         await d.pilot.pause()
         assert d.where == "Play"
-        assert "narration · 4 of 11" in d.text()
+        assert "narration · 1 of 11" in d.text()
 
 
 @on_screen
 async def test_who_opens_it_for_the_first_time_finds_where_to_start() -> None:
     async with starting(Playground()) as d:
-        assert "▸   Dueling leaders" in d.text()
+        assert "▸   Tutorial" in d.text()
         starts = [book.name for book in books() if book.family == START]
         assert starts == list(FIRST)
         await d.type("dueling")
@@ -78,7 +78,7 @@ async def test_a_session_is_left_for_the_menu_and_continued() -> None:
         await d.press("escape")
         await d.pilot.pause()
         assert d.where == "Play"
-        assert d.step == 20 and "narration · 5 of 11" in d.text()
+        assert d.step == 8 and "narration · 2 of 11" in d.text()
         await d.press("space")
         assert "narration · 6 of 11" in d.text()
 

@@ -30,6 +30,9 @@ Submit = Callable[[str], str | None]
 Used = dict[str, list[str]]
 """What was filled in lately, newest first, by the key of the field."""
 
+COLUMNS = 80
+"""Inside the frame, on a wide screen."""
+
 APART = 8
 """Rows around the form, of its frame and its keys, and between its parts."""
 
@@ -71,13 +74,16 @@ class FormScreen(Over[None]):
         values: dict[str, str],
         look: Looking | None = None,
         used: Used | None = None,
+        advice: Sequence[Line] = (),
     ) -> None:
         """`look` says what would come of it, under the fields; `used` is what was filled in lately,
-        and is added to.  Raises BadInput if there is nothing to fill in."""
+        and is added to; `advice` comes before all other notes.
+        Raises BadInput if there is nothing to fill in."""
         super().__init__()
         self._make = make
         self._submit = submit
         self._look = look
+        self._advice = advice
         self._used: Used = {} if used is None else used
         self.hues: Hues | None = None
         self.form = make(values)
@@ -156,7 +162,7 @@ class FormScreen(Over[None]):
         problems = self.form.problems(self.filled)
         for row in self.query(FieldRow):
             row.judge(problems.get(row.field.key))
-        spelled, notes = "", list[Line]()
+        spelled, notes = "", [*self._advice]
         try:
             try:
                 spelled = self.form.spell(self.filled)
@@ -185,7 +191,7 @@ class FormScreen(Over[None]):
         self.query_one("#fields").styles.max_height = max(rows - 2, 3)
         room = rows - min(fields, max(rows - 2, 3))
         prose = self.query_one("#notes", Prose)
-        self._noted = max(self._noted, len(notes))
+        self._noted = max(self._noted, prose.takes(notes, min(COLUMNS, self.app.size.width - 8)))
         prose.display = self._noted > 0
         prose.styles.height = max(min(self._noted, 8, room), min(self._noted, 2))
         prose.say(notes)

@@ -15,6 +15,7 @@ from playground.protocol.roles import variables
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import Word
+from playground.text.command_help import NOTATION, SCREEN
 from playground.text.styled_text import line, prose, visible, width
 from playground.text.terms import TERMS, explained
 from playground.tui.dialogs.pick_screen import Item
@@ -124,7 +125,7 @@ def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
 
 
 def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list[Item]:
-    """The pane that has the keys; every action with its keys, by groups; then the signs."""
+    """The pane that has the keys; every action with its keys, by groups; commands; signs."""
     items = pane_help(pane)
     rows = [*_rows(actions)]
     keys = max(KEYS, *(len(row.keys) for row in rows))
@@ -139,10 +140,24 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
         items.append(Item(line(("Lists", "strong"))))
         moving = f"  {'↑ ↓ home end':<{keys}} "
         items.append(Item(line((moving, "key"), "move; ", ("tab ", "key"), "next pane")))
+    items += _commands(rows)
     items.append(Item(line(("Signs", "strong"))))
     for sign, meaning in SIGNS:
         items.append(Item(line((f"  {sign:<{keys}} ", "now"), meaning), "", keys + 3))
     return [*items, *_terms(sorted(TERMS))]
+
+
+def _commands(rows: Sequence[_Row]) -> list[Item]:
+    """The commands that can be typed on a screen with these actions."""
+    keys = {row.id: row.keys for row in rows}
+    if "command" not in keys:
+        return []
+    items = [
+        Item(line(("Commands", "strong"), (f"; {keys['command']} opens the command line", "dim")))
+    ]
+    for example, meaning in (*NOTATION, *(SCREEN if "search" in keys else ())):
+        items.append(Item(line((f"  :{example:<24}  ", "code"), (meaning, "dim")), "command", 29))
+    return items
 
 
 def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:

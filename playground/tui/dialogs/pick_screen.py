@@ -150,6 +150,9 @@ class HelpScreen(PickScreen):
         if term := term_of(self._typed):  # its own rows come before those that only mention it
             defined = [i for i in self._items if plain(i.text).lstrip().startswith(f"{term}: ")]
             found = [*dict.fromkeys([*(i for i in found if i.value == term), *defined, *found])]
+        if words:  # the key and the command of that name come first
+            name = words[0].removeprefix(":")
+            found.sort(key=lambda i: (i.value != name, plain(i.text).split()[:1] != [f":{name}"]))
         picks = self.query_one(PickList)
         picks.items = found or [Item(line(("Nothing matches.", "dim")))]
         picks.cursor = 0

@@ -40,7 +40,9 @@ class Dialogs(Part):
         session = self.play.game.session
         make, say = partial(maker, session), self.play.commands.say
         try:
-            screen = form_screen.FormScreen(make, say, values or {}, look, self._used)
+            screen = form_screen.FormScreen(
+                make, say, values or {}, look, self._used, self.play.story.exercise
+            )
         except BadInput as error:
             self.play.notice(error.sentence)
             return

@@ -39,6 +39,10 @@ class ScriptGestures(Part):
         if self.play.game.playback is None or not self.play.game.playback.total:
             self.play.auto.step()
             return
+        if self.play.story.exercise:
+            self.play.panes.show("story")
+            self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
+            return
         if self.play.story.reveal():
             self.show_answer()
             return

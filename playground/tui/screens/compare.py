@@ -30,7 +30,15 @@ from playground.tui.keys.actions import COMPARE, bindings, key_of
 from playground.tui.lazy import later
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.lane_story import LaneStory
-from playground.tui.session.story import asked, bright, failure, how_to_answer, next_one, sources
+from playground.tui.session.story import (
+    asked,
+    bright,
+    failure,
+    how_to_answer,
+    next_one,
+    recap,
+    sources,
+)
 from playground.tui.widgets.bars import Buttons, KeyBar, Title, TwoEnds
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lane import LaneState, LaneView
@@ -210,7 +218,11 @@ class Compare(QuizScreen):
         row = self.side_by_side.rows[-1]
         if self.story.withheld:
             return self.story.told()
-        told = [*map(bright, paragraphs(row.say)), *asked(self.story)]
+        told = [
+            *recap(comparison, row.number),
+            *map(bright, paragraphs(row.say)),
+            *asked(self.story),
+        ]
         if self.side_by_side.done == self.side_by_side.total:
             told += [line(("That was the whole script. ", "strong"), "Go on as you like.")]
         done = [each for each in comparison.step[row.number - 1].do if "$" not in each]

@@ -56,13 +56,15 @@ YOURS, MOST = "yours", 100
 
 START = "start here"
 FIRST = (
+    "commit/tutorial",
+    "consensus/px_happy",
     "consensus/px_duel",
     "commit/tpc_block",
     "synchronous/om1_n4_commander",
     "detectors/fd_oracle",
     "compare/cap_tour",
 )
-"""For those who open the menu for the first time: these need no other lesson before them."""
+"""For those who open the menu for the first time: in order, and each opens at its first step."""
 
 
 class MenuEntry(Record):

@@ -39,6 +39,7 @@ from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.judging import Judge
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.story import ScriptStory
+from playground.tui.session.tutorial import story_of
 from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, Tabs, Title, TwoEnds
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
@@ -83,7 +84,7 @@ class Play(QuizScreen):
         super().__init__()
         self.game = game
         self.hues = game.hues
-        self.story = ScriptStory(game)
+        self.story = story_of(game)
         self.since = 0
         """The step since which changes are marked."""
         self.lecture: Lecture | None = None

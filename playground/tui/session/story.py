@@ -8,9 +8,10 @@ from functools import cached_property
 from itertools import chain
 from typing import TYPE_CHECKING
 
-from playground.catalog.scenario import Question
+from playground.catalog.scenario import Question, Scenario
 from playground.scripts.expectations import Expectation
 from playground.scripts.playback import Played
+from playground.text.elision import elide
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, length, line, plain, prose, visible
 from playground.tui.keys.actions import key_of
@@ -21,10 +22,12 @@ from playground.tui.session.questions import Questions
 
 if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
+    from playground.catalog.comparison import Comparison
     from playground.catalog.course import CoursePlace
     from playground.scripts import page_text
+    from playground.session.state import State
     from playground.session_search import grading
-    from playground.session_search.grading import Task
+    from playground.session_search.grading import Grade, Task
     from playground.session_search.search_report import SearchReport, Trail
 else:
     grading = later("playground.session_search.grading")
@@ -32,6 +35,9 @@ else:
 
 LONGEST = 200
 """Steps of a try at a challenge that are looked through after each of them."""
+
+RECAP = 140
+"""Columns of commands that stand in for a missing recap."""
 
 BRIGHT = {"": "strong", "strong": "kind", "code": "kind"}
 
@@ -48,6 +54,8 @@ class ScriptStory(Questions):
         super().__init__()
         self._game = game
         self._divergence = Divergence(game.playback) if game.playback else None
+        self._preloaded = bool(game.playback and game.playback.done >= game.playback.scenario.start)
+        self._graded: tuple[State, Grade] | None = None
         self.trail: Trail | None = None  # what a search has found
 
     @property
@@ -67,6 +75,7 @@ class ScriptStory(Questions):
                 beside = sum(map(len, choices)) <= SHORT
                 page += ["", f"? {step.ask.question}", *([""] if beside else choices)]
             pages.append(page)
+        pages[script.scenario.start] += map(plain, recap(script.scenario, script.scenario.start))
         pages[-1].append(plain(END))
         # Wrapping every step would delay the start; it wastes about three columns of a line.
         return max(sum(len(text.strip()) // (columns - 3) + 1 for text in page) for page in pages)
@@ -90,6 +99,9 @@ class ScriptStory(Questions):
         """Where one is; also that the script was left, as long as there is more of it."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
+        if self._task is not None:
+            solved = (grade := self._grade) is not None and not grade.wrong
+            return "✓ challenge solved" if solved else f"challenge · {self.place}".rstrip(" ·")
         playback = self._game.playback
         left = playback is not None and self._game.scripted and playback.left is not None
         back = f" · off script, {key_of('return')} returns" if left else ""
@@ -132,7 +144,7 @@ class ScriptStory(Questions):
     def lines(self) -> list[Line]:
         playback = self._game.playback
         lines = self.needed()
-        if self.walked is not None:
+        if self.walked is not None or self._grade:
             return lines
         if playback is None:
             return self._protocol
@@ -178,15 +190,51 @@ class ScriptStory(Questions):
         rules = line(("allowed ", "dim"), task.means, (" · par ", "dim"), str(task.challenge.par))
         return [goal, rules]
 
-    def _solved(self) -> str:
-        """How many moves it took to solve a challenge, or why that does not count; else ""."""
+    @property
+    def _grade(self) -> Grade | None:
+        """The grade of a challenge whose goal has been reached, by fair means or not."""
         session, task = self._game.session, self._task
-        if task is None or session.state.step > task.start.step + LONGEST:
-            return ""
-        grade = task.judge(session)
+        if task is None:
+            return None
+        state = session.state
+        if state.step > task.start.step + LONGEST:
+            # Grading would delay the keys, but a violation that was graded still stands.
+            if not (
+                self._graded and state.broken and self._graded[0].broken[:1] == state.broken[:1]
+            ):
+                return None
+        elif self._graded is None or self._graded[0] is not state:
+            self._graded = state, task.judge(session)
+        return self._graded[1] if self._graded[1].reached else None
+
+    def _result(self, grade: Grade) -> list[Line]:
+        """What replaces the task of a challenge once its goal is reached."""
         if grade.wrong:
-            return f"does not count: {grade.wrong}" if grade.reached else ""
-        return f"solved in {grade.moves} moves: {key_of('save')} saves it"
+            again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
+            return [
+                line((f"✗ This does not count: {visible(grade.wrong)}.", "bad")),
+                again,
+                *self._rules(),
+            ]
+        moves = f"{grade.moves} move{'s' * (grade.moves != 1)}"
+        par = f"Par is {grade.par}: can you find a shorter solution?"
+        return [
+            line(
+                (f"✓ Solved in {moves}. ", "good"),
+                par if grade.moves > grade.par else "You made par.",
+            ),
+            self._rules()[0],
+            line(
+                *((f"{key_of('save')} ", "key"), "saves your solution, "),
+                *((f"{key_of('return')} ", "key"), "starts over, "),
+                *((f"{key_of('menu')} ", "key"), "opens the menu."),
+            ),
+        ]
+
+    @property
+    def exercise(self) -> list[Line]:
+        """The text of the exercise that waits for the user, if there is one."""
+        return []
 
     @property
     def asking(self) -> bool:
@@ -207,19 +255,20 @@ class ScriptStory(Questions):
         playback = self._game.playback
         if playback is None:
             return []
+        if grade := self._grade:
+            return self._result(grade)
         if reason := self.withheld:
             return [bright(reason)]
         if not playback.done:
             title = line((visible(playback.scenario.title), "strong"))
             return [title, *self.told(), line((f"{key_of('next')} ", "key"), "begins.")]
         over = playback.done == playback.total and not self.open
-        return [*map(bright, self.told()), *asked(self), *self._rules(), *([END] * over)]
+        before = recap(playback.scenario, playback.done) if self._preloaded else []
+        return [*before, *map(bright, self.told()), *asked(self), *self._rules(), *([END] * over)]
 
     @property
     def hint(self) -> str:
         """What to press for the answer, while there is one; at the end, for what comes next."""
-        if solved := self._solved():
-            return solved
         if self.open:
             return how_to_answer(self, key_of("next"))
         playback = self._game.playback
@@ -240,6 +289,16 @@ class ScriptStory(Questions):
             "lists all keys.",
         )
         return [hint, (), *lines]
+
+
+def recap(script: Scenario | Comparison, done: int) -> list[Line]:
+    """Summarize the steps that were skipped, if the script opens at step `done`."""
+    if done != script.start or not (done > 1 or script.recap):
+        return []
+    commands = " · ".join(each for step in script.step[: done - 1] for each in step.do)
+    summary = paragraphs(script.recap) if script.recap else []
+    first, *rest = summary or [line(elide(visible(commands), RECAP) or "only narration.")]
+    return [line(("So far: ", "now"), *first), *rest]
 
 
 def asked(story: Questions) -> list[Line]:

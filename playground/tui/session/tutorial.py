@@ -1,0 +1,132 @@
+"""The narration of a scenario with exercises, each of which waits for the user to act.
+
+Progress follows from the session's commands, so undo keeps it and `--resume` restores it.
+"""
+
+from __future__ import annotations
+
+from playground.catalog.scenario import Exercise
+from playground.scripts.playback import Playback
+from playground.session.schedule import why_not
+from playground.text.markdown import paragraphs
+from playground.text.styled_text import Line, line, prose, visible, wrap
+from playground.tui.keys.actions import key_of
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.story import ScriptStory, bright
+
+INSTRUCTIONS = {
+    "deliver": "deliver the highlighted message",
+    "drop": "drop the highlighted message",
+    "duplicate": "duplicate the highlighted message",
+    "forge": "forge a message",
+    "cut": "partition the network",
+    "undo": "undo the last step",
+}
+
+
+def story_of(game: OpenSession) -> ScriptStory:
+    """The kind of narration that a session needs."""
+    if game.playback is not None and game.playback.scenario.exercise:
+        return TutorialStory(game, game.playback)
+    return ScriptStory(game)
+
+
+class TutorialStory(ScriptStory):
+    """Narrates the script as usual, and then sets the exercises."""
+
+    def __init__(self, game: OpenSession, playback: Playback) -> None:
+        super().__init__(game)
+        self._playback = playback
+        self._exercises = playback.scenario.exercise
+        self._read = sum(len(step.do) for step in playback.scenario.step)  # of the transcript
+        self._completed = 0
+        self._feedback: Line = ()
+
+    @property
+    def _waiting(self) -> Exercise | None:
+        """The exercise that is waiting, after the commands so far; None once all are done."""
+        entries = self._game.session.transcript
+        while self._read < len(entries) and self._completed < len(self._exercises):
+            command, end, _ = entries[self._read]
+            back = self._read > 0 and end.step < entries[self._read - 1].end.step
+            action = "undo" if back else str(command).split()[0]
+            self._read += 1
+            if action == self._exercises[self._completed].action:
+                self._completed += 1
+                self._feedback = line((f"✓ {visible(str(command))}", "good"))
+            elif back:
+                self._feedback = ()
+            else:
+                keys = f"{key_of('undo')} undoes a step, {key_of('return')} resets the run"
+                self._feedback = line((f"That was something else, which is fine: {keys}.", "warn"))
+        return self._exercises[self._completed] if self._completed < len(self._exercises) else None
+
+    @property
+    def _active(self) -> bool:
+        return self.walked is None and not self._game.scripted and not self.open
+
+    @property
+    def exercise(self) -> list[Line]:
+        waiting = self._waiting if self._active else None
+        return [*map(bright, paragraphs(waiting.say))] if waiting else []
+
+    @property
+    def withheld(self) -> Line:
+        return super().withheld if self._game.scripted else ()
+
+    @property
+    def heading(self) -> str:
+        if not self._active:
+            return super().heading
+        if self._waiting is None:
+            return "✓ tutorial complete"
+        return f"tutorial · {self._completed + 1} of {len(self._exercises)}"
+
+    @property
+    def hint(self) -> str:
+        if not self._active or self._waiting is None:
+            return super().hint
+        queue = key_of("panel('queue')")
+        return f"{queue} selects the messages · {key_of('menu')} leaves"
+
+    def told(self) -> list[Line]:
+        if not self._active:
+            return super().told()
+        if (exercise := self._waiting) is None:
+            return _farewell()
+        feedback = [self._feedback] if self._feedback else []
+        return [*feedback, *self.exercise, self._instruction(exercise)]
+
+    def needed(self) -> list[Line]:
+        return self.told() if self._active else super().needed()
+
+    def lines(self) -> list[Line]:
+        return self.told() if self._active else super().lines()
+
+    def longest(self, columns: int) -> int:
+        pages = [[(), *paragraphs(each.say), ()] for each in self._exercises] + [_farewell()]
+        rows = (sum(len(wrap(cells, columns)) for cells in page) for page in pages)
+        return max(super().longest(columns), *rows)
+
+    def _instruction(self, exercise: Exercise) -> Line:
+        """Name the key for the exercise, or the way out if the run has made it impossible."""
+        state, action = self._game.session.state, exercise.action
+        messages = (
+            f for f in state.flights.values() if action != "deliver" or not why_not(state, f)
+        )
+        if action in ("deliver", "drop", "duplicate") and next(messages, None) is None:
+            return _press("return", f"reset the run: there is no message to {action}")
+        return _press(action, INSTRUCTIONS[action])
+
+
+def _press(action: str, purpose: str) -> Line:
+    return line(("▸ Press ", "now"), (key_of(action), "key"), (f" to {purpose}.", "now"))
+
+
+def _farewell() -> list[Line]:
+    more = (
+        f"`{key_of('heal')}` heals a partition, `{key_of('crash')}` crashes a node, "
+        f"`{key_of('run')}` lets the protocol run, and `{key_of('help')}` lists all keys."
+    )
+    done = line(("✓ Done. These keys work in every protocol.", "good"))
+    return [done, prose(more), _press("menu", "choose a lesson from the menu")]

@@ -1,0 +1,86 @@
+"""The tutorial, first lessons, challenges and help, as a newcomer meets them."""
+
+import json
+
+import pytest
+
+from playground.cli import listing
+from playground.session_search.search_request import VERBS
+from playground.text.grammar import WORDS
+from playground.text.styled_text import plain
+from playground.tui.app import Playground, last_left, side_by_side
+from playground.tui.dialogs.pages import help_page
+from playground.tui.keys.actions import PLAY
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.tutorial import story_of
+from tests.tui.driver import on_screen, playing, starting
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 40)])
+@on_screen
+async def test_the_first_entry_of_the_menu_teaches_each_action(size):
+    exercises = ["enter", "x", "d", "enter", "f tab right enter", "enter", "u", "p enter"]
+    async with starting(Playground(), size) as d:
+        await d.press("enter")
+        for number, keys in enumerate(map(str.split, exercises), start=1):
+            assert f"tutorial · {number} of 8" in d.text() and f"Press {keys[0]} to" in d.text()
+            assert "src > dst" in d.text()
+            assert bool(d.session.state.broken) == (keys == ["u"])
+            await d.press(*keys)
+        assert "tutorial complete" in d.text()
+
+
+@on_screen
+async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
+    async with playing("tutorial", (80, 24), until=None) as d:
+        await d.press("space")
+        assert d.step == 1 and "your turn" in d.notices()
+        await d.press("x", "x")
+        assert "1 of 8" in d.text() and "Press B to reset" in d.text()
+        await d.press("B", "enter", "u", "u")
+        assert "space begins" in d.text()
+        await d.press("space", "x")
+        assert "3 of 8" in d.text()
+    task = last_left()
+    task.finish()
+    resumed = OpenSession.resumed(task)
+    resumed.close()
+    assert story_of(resumed).heading == "tutorial · 3 of 8"
+
+
+@on_screen
+async def test_a_lesson_opens_at_step_1_from_the_menu_and_with_a_recap_by_name():
+    async with starting(Playground(), (80, 24)) as d:
+        await d.type("px_duel")
+        await d.press("enter")
+        assert "1 of 11" in d.text() and "So far" not in d.text()
+    async with playing(size=(80, 24), until=None) as d:
+        assert "4 of 11" in d.text() and "So far: p1 won" in d.text()
+    async with starting(Playground(lanes=side_by_side("cap_tour"))) as d:
+        assert "So far: Four stores" in d.text()
+
+
+@on_screen
+async def test_a_challenge_looks_solved_exactly_while_it_is():
+    async with playing("one_forged_yes", (80, 24), until=1) as d:
+        await d.command("finish")
+        assert "solved" not in d.text().lower()
+        await d.command("forge REPLY p1>p2 time=1")
+        await d.press("enter")
+        assert "✓ challenge solved" in d.text() and "Solved in 4 moves. Par is 3" in d.text()
+        await d.press("u")
+        assert "solved" not in d.text().lower()
+
+
+def test_help_has_every_command():
+    listed = {plain(item.text).split()[0] for item in help_page(PLAY) if item.text}
+    assert {f":{word}" for word in (*WORDS, *VERBS, "until", "save", "changed", "setup")} <= listed
+
+
+def test_the_list_includes_challenges(capsys):
+    listing.command()
+    assert "challenges/one_forged_yes" in capsys.readouterr().out
+    listing.command(as_json=True)
+    assert "One forged yes" in [
+        c["title"] for c in json.loads(capsys.readouterr().out)["challenges"]
+    ]
