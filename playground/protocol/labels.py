@@ -10,6 +10,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from fractions import Fraction
+from inspect import isclass
 from string import Formatter
 from typing import Any, TypeVar
 
@@ -61,7 +62,7 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
     `label` is a template over its fields, such as "term {term} · commit {commit}", or a function
     of the value.  The label of an event follows its class name; that of a record replaces it.
     """
-    names = names_of(kind) if isinstance(kind, type) else None
+    names = names_of(kind) if isclass(kind) else None
     if names is None:
         raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
     if isinstance(label, str):

@@ -44,7 +44,6 @@ from playground.session.transitions import (
 from playground.text import commands as c
 from playground.text.delta import changes as changed
 from playground.text.notation import groups_text, link_text, name_text, snake
-from playground.text.styled_text import squeeze
 from playground.values import Record, naturally, text
 
 Noted = TypeVar("Noted", Outside, BrokenProperty)
@@ -71,12 +70,6 @@ class VariableChange(Record):
     @property
     def now(self) -> str:
         return text(self.new)
-
-    @property
-    def brief(self) -> str:
-        """ "(1,p1) → (2,p1)", or "+{a2} -{a1}" """
-        news = [f"+{self.came}"] * bool(self.came) + [f"-{self.went}"] * bool(self.went)
-        return " ".join(news) or f"{squeeze(self.was)} → {squeeze(self.now)}"
 
     @property
     def news(self) -> str:

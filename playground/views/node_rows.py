@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import fields
 from typing import Any
 
-from playground.protocol import Role
-from playground.protocol.display import OnDisk, Pane
+from playground.core import World
+from playground.protocol import Pid, Role
+from playground.protocol.display import OnDisk, Pane, declared_pane
 from playground.protocol.labels import SEPARATOR, Listing, describe, listing_of
-from playground.protocol.roles import variables
+from playground.protocol.roles import stack, variables
 from playground.text.delta import delta
 from playground.text.signatures import brief
 from playground.text.styled_text import short, visible
@@ -54,6 +55,16 @@ def status_of(pane: Pane, role: str) -> str:
         return visible(pane.status)
     first, separator, rest = (pane.status or role).partition(SEPARATOR)
     return visible(f"{first.upper()}{separator}{rest}")
+
+
+def pane_error(world: World, pid: Pid) -> str:
+    """Why the node shows the default pane although its role declares one; "" if it does not."""
+    for _, role in stack(world.nodes[pid]):
+        try:
+            declared_pane(role, world.time.local(pid) if world.time else None)
+        except Exception as error:  # noqa: BLE001 - the author's code may raise anything
+            return visible(f"{type(role).__name__}.__pane__ raised {type(error).__name__}: {error}")
+    return ""
 
 
 def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:

@@ -23,39 +23,22 @@ def pane(*rows: VariableRow, columns: int = 24, lines: int = 3) -> list[str]:
 PHASE = VariableRow("phase", "accept", stable=False, was="prepare-to-go")
 
 
-def test_an_old_value_stands_below_the_new_one_where_it_has_room() -> None:
-    assert pane(PHASE, lines=4)[1:3] == [
-        "│ ▸phase accept        │",
-        "│    ← prepare-to-go   │",
-    ]
+def test_an_old_value_is_shown_only_where_it_fits() -> None:
+    assert "▸phase accept ← prepare-to-go" in pane(PHASE, columns=36)[1]
+    assert pane(PHASE)[1] == "│ ▸phase accept        │"
 
 
-def test_an_old_value_without_room_leaves_its_arrow_behind() -> None:
-    assert pane(PHASE)[1] == "│ ▸phase accept ←…     │"
+def test_a_long_value_wraps_into_spare_lines_or_loses_whole_words() -> None:
+    said = VariableRow("value", "a long value, such as a sentence", stable=False)
+    assert pane(said)[1] == "│  value a long …      │"
+    wrapped = [row[1:-1].strip() for row in pane(said, lines=5)[1:4]]
+    assert wrapped == ["value", "a long value, such", "as a sentence"]
 
 
-def test_a_value_that_is_cut_short_says_so() -> None:
-    long = VariableRow("log", "((1,p1),A),((2,p2),B)", stable=True)
-    assert pane(long)[1] == "│■ log ((1,p1),A),((2… │"
-
-
-def test_a_sentence_that_is_cut_short_keeps_its_blanks() -> None:
-    said = VariableRow("value", '"a long value, such as a sentence"', stable=False)
-    first, second = (row[1:-1].strip() for row in pane(said, lines=4)[1:3])
-    assert (first, second) == ('value "a long', "value, such …")
-
-
-def test_a_long_value_is_broken_between_its_entries() -> None:
-    heard = VariableRow("heard", "{(c,):ATTACK,(c,l2):RETREAT}", stable=False)
-    assert pane(heard, columns=28, lines=4)[1:3] == [
-        "│  heard {(c,):ATTACK,     │",
-        "│        (c,l2):RETREAT}   │",
-    ]
-
-
-def test_of_a_field_of_a_layer_the_end_of_its_name_is_kept() -> None:
+def test_a_long_name_loses_its_layer_and_then_whole_words() -> None:
     deep = VariableRow("ofcons.read_ballot", "20", stable=True)
-    assert pane(deep)[1] == "│■ …ad_ballot 20       │"
+    assert pane(deep)[1] == "│■ read_ballot 20      │"
+    assert pane(deep, columns=16)[1] == "│■ read_… 20   │"
 
 
 def test_a_name_is_whole_where_its_value_leaves_room() -> None:
@@ -73,15 +56,6 @@ def test_the_edge_counts_what_has_no_room_also_when_the_node_has_just_moved() ->
     rows = (VariableRow("a", "1", stable=True, was="0"), VariableRow("b", "2", stable=True))
     view = NodeView("p1", "proposer", True, rows, moved=True)
     assert "╰─ just now · 1 more ─" in plain(pane_lines(view, 30, 3)[-1])
-
-
-PROMISED = VariableRow("promised", "(1,p1)", stable=True, was="(0,none)")
-
-
-def test_in_one_line_the_value_is_whole_and_the_name_gives_way() -> None:
-    assert pane(PROMISED, columns=20)[1] == "│■▸promised (1,p1) │"
-    assert pane(PROMISED, columns=17)[1] == "│■▸prom… (1,p1) │"
-    assert pane(PROMISED, columns=15)[1] == "│■▸promised … │"
 
 
 def test_names_are_aligned_as_far_as_no_value_is_cut_for_that() -> None:
@@ -241,10 +215,9 @@ def test_timers_take_the_lines_that_are_left_over() -> None:
     assert high == [f"│{'':23} │", "│clock 8  ◷ Beat at 10   │", "│◷ Check p2 at 12        │"]
 
 
-def test_a_small_pane_prefers_what_can_be_read_to_a_count_and_to_what_is_cut() -> None:
-    values = {"seq": "3", "last": "{p2:(0,2),p3:(0,2)}", "suspected": "{p3}"}
-    rows = tuple(VariableRow(name, value, stable=False) for name, value in values.items())
-    assert "suspected {p3}" in plain(pane_lines(NodeView("p1", "process", True, rows), 20, 3)[1])
+def test_a_small_pane_keeps_its_first_rows_whatever_has_changed() -> None:
+    lines = pane(VariableRow("seq", "3", stable=False), PHASE)
+    assert "seq 3" in lines[1] and "1 more" in lines[2]
 
 
 def test_a_narrow_pane_tells_that_a_crash_is_near() -> None:

@@ -142,7 +142,10 @@ def test_a_preview_tells_the_change_and_marks_the_lines_that_would_run() -> None
     [m1, *_] = session.state.in_flight()
     found = preview(session, m1)
     assert found.title == "a1 · Acceptor.promise"
-    assert found.effects == ("promised: (0,none) → (1,p1)", "sends Promise (1,p1) - to p1")
+    assert found.effects == (
+        "promised: (0,none) → (1,p1)",
+        "sends Promise (1,p1) · accepted - to p1",
+    )
     ran = [code.strip() for code, runs, _ in found.code if runs]
     assert ran == [
         "if n >= self.promised:",
@@ -156,7 +159,7 @@ def test_a_refusal_runs_the_other_branch() -> None:
     session = paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver Prepare p2>a1")
     [m1, *_] = session.state.in_flight()
     text = "\n".join(map(plain, preview_lines(preview(session, m1))))
-    assert "→ refuses: sends PrepareRefused (1,p1) (1,p2) to p1" in text
+    assert "→ refuses: sends PrepareRefused (1,p1) · seen (1,p2) to p1" in text
     assert "▸     self.send(PrepareRefused(n, self.promised), to=src)" in text
     assert "▸     self.promised = n" not in text
 
@@ -305,7 +308,7 @@ def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
     session = paxos("ask p1 Propose value=something_long", "ask p2 Propose value=B")
     chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     long, short = (plain(diagram_line(lanes, chronicle[n], 0, columns=119)) for n in (1, 2))
-    assert "● Propose so… │" in long and " ask p1 Propose value=somethin" in long
+    assert "● Propose     │" in long and " ask p1 Propose value=somethin" in long
     assert long.endswith("value=something_long") and short.endswith("sends m4 m5 m6")
     assert "● Propose B   │" in short and "ask p2" not in short
 

@@ -27,6 +27,7 @@ from playground.protocol import (
     pids,
     upon,
 )
+from playground.protocol.display import Pane, label_as
 
 
 class Wonder(Input):
@@ -82,12 +83,21 @@ class Client(Role):
         self.cancel_timer(Again())
         self.output(Answered(text))
 
+    def __pane__(self) -> Pane:
+        """The status and rows on the screen.  Without this method, the pane lists the variables."""
+        waiting = self.question is not None and self.answer is None
+        status = "client · waiting" if waiting else "client"
+        return Pane(status, question=self.question, answer=self.answer)
+
 
 class Server(Role):
     @upon(Question)
     def reply(self, src: Pid, text: str) -> None:
         """It remembers nothing, so it answers each copy of a question."""
         self.send(Answer(text), to=src)
+
+
+label_as(Answer, "echoes {text}")  # in the queue and the diagram; optional
 
 
 def setup(clients: int = 1) -> Nodes:
