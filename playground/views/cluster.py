@@ -58,7 +58,7 @@ def cluster(
     arrows = [*(chart.arrows(multicasts) if drawn else _listed_arrows(multicasts, columns))]
     arrows += [chart.empty() if drawn else Row(())] * (free - len(arrows))
     if state.asks > len(requests):
-        summary.append(f"{len(requests)} of {state.asks} requests")
+        summary.insert(0, f"{len(requests)} of {state.asks} requests")
     listed = [Row(cells, [(range(columns), pid)]) for pid, cells in requests]
     return Cluster([*nodes, *arrows, *notes, *listed][:rows], SEPARATOR.join(summary))
 
@@ -98,9 +98,10 @@ def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage],
         else:
             travelling.append(flight)
     if total > COUNTED:
-        return travelling, [f"{total:,} in flight"]
+        return travelling, [f"{total:,} messages in flight"]
     counts = {"travelling": len(travelling), **waiting}
-    return travelling, [f"{count} {what}" for what, count in counts.items() if count]
+    text = ", ".join(f"{count} {what}" for what, count in counts.items() if count)
+    return travelling, [f"messages: {text}"] if text else []
 
 
 def _multicasts(

@@ -72,7 +72,8 @@ def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
 
 
 def _numbered(head: Sequence[str]) -> bool:
-    return len(head) > 1 and all(name.strip().isdecimal() for name in head[1:])
+    """Check for columns such as "1", "2" or "view 1", "view 2"."""
+    return len(head) > 1 and all(name.rpartition(" ")[2].isdecimal() for name in head[1:])
 
 
 def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:

@@ -113,7 +113,7 @@ def _stuck(payload: Any, state: State) -> Outcome | None:
         return Outcome("✗", "lost: no node or message holds it", "bad")
     reasons = [why_not(state, flight) for flight in carriers]
     if not all(reasons):
-        return None
+        return Outcome("…", "pending: only in messages in flight", "warn")
     return Outcome("…", f"pending: stuck in {carriers[0].name}, {reasons[0]}", "warn")
 
 
