@@ -27,6 +27,7 @@ from playground.session.session import Session
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.session_search.fuzz.planning import Scope
+from playground.text.errors import BadInput
 
 
 class Case(NamedTuple):
@@ -58,7 +59,7 @@ def _setup(bug: catalog.Bug) -> Mapping[str, Any]:
 
 
 def attempt(case: Case, seconds: float, seed: int) -> tuple[bool, str]:
-    """Return whether a bug was found within this processor time, and a line about it."""
+    """Return whether a bug was found within this processor time, and lines about it."""
     session = Session(catalog.load(case.protocol), case.setup)
 
     def stop_at_any_failure(progress: FuzzProgress) -> None:
@@ -70,12 +71,15 @@ def attempt(case: Case, seconds: float, seed: int) -> tuple[bool, str]:
             session, Scope(seed=seed), Budget(seconds, clock=process_time), stop_at_any_failure
         )
     except FailingRun as failing:
-        return not case.safety_only, failing.sentence
+        return not case.safety_only, "\n  ".join([failing.sentence, *failing.trace])
+    except BadInput as error:
+        return False, error.sentence
     found, effort = result.violation, f"{result.seconds:5.1f} s {result.effort.steps:9,} steps"
     if found is None:
         return False, effort
     counts = found.blame.bug and (found.kind == "safety" or not case.safety_only)
-    return counts, f"{effort}  {found.property.name} ({found.kind}), {len(found.trace)} commands"
+    line = f"{effort}  {found.property.name} ({found.kind}), {len(found.trace)} commands"
+    return counts, "\n  ".join([line, found.why, *found.trace])
 
 
 def scaling(seconds: float) -> None:
@@ -104,6 +108,7 @@ def main() -> None:
     parser.add_argument("--time", type=float, default=20, help="processor seconds for each case")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--only", default="", help="a regular expression for the names of cases")
+    parser.add_argument("--traces", action="store_true", help="print the counterexamples")
     options = parser.parse_args()
     if options.suite == "scaling":
         scaling(options.time)
@@ -116,6 +121,7 @@ def main() -> None:
         for case in chosen:
             found, line = attempt(case, options.time, options.seed)
             total += found
+            line = line if options.traces else line.partition("\n")[0]
             print(f"{'found' if found else '-':5} {case.name:52} {line}", flush=True)
     print(f"{total} of {len(chosen)} found")
 

@@ -4,23 +4,21 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable
-from itertools import pairwise
 from random import Random
-from typing import NamedTuple
 
 from playground.core import Action, World
 from playground.protocol import Property
-from playground.search.errors import Raised, Stopped
+from playground.protocol.observations import InFlight
+from playground.search.errors import Stopped
 from playground.search.exhaustive.breadth_first import no_garbage
 from playground.search.faults import Faults
 from playground.search.packed.behaviour import Behaviour
-from playground.search.packed.networks import Overflow, Widths
-from playground.search.packed.space import Space
-from playground.search.properties.checks import Broken, Checks, unseen
 from playground.search.result import Bound, Bounds, Minimal, Progress, Result, Violation
+from playground.search.sampling.checker import Checker, Violated
+from playground.search.sampling.run import Run, Runner
+from playground.search.sampling.uniform import Uniform
 from playground.search.start import narrowed, refuse_nonsense
 from playground.search.traces.minimise import shrinking
-from playground.search.traces.trace import actions_of, move_to, the_way
 
 STEPS = 200
 """How long a walk is, at most, if nobody says."""
@@ -45,75 +43,18 @@ def walk(
     properties = tuple(properties)
     start = narrowed(start, properties)
     refuse_nonsense(start, faults, bounds, copies)
-    behaviour = Behaviour(start)
-    widths = Widths()
-    while True:
+    walker = _Walker(start, properties, bounds, progress)
+    violation: Violation | None = None
+    with no_garbage():
         try:
-            walker = Walker(
-                Space(behaviour, faults, exact, copies, widths, ordered=True), properties, seed
-            )
-            return _Walks(walker, bounds, range(first, first + walks), progress).run()
-        except Overflow as overflow:
-            widths = widths.wider(str(overflow))
-
-
-class Walked(NamedTuple):
-    """actions: a run that breaks this property, if there is one."""
-
-    steps: int
-    broken: Property | None = None
-    actions: tuple[Action, ...] = ()
-
-
-class Walker:
-    """Walks by their numbers.  What a walk does depends on the seed and its number alone, and not
-    on the walks before, so that somebody else can take it: the steps of `space` are ordered."""
-
-    def __init__(self, space: Space, properties: tuple[Property, ...], seed: int) -> None:
-        self.space = space
-        self.properties = properties
-        self.checks = Checks(space, properties)
-        self._seed = seed
-
-    def walk(self, number: int, depth: int | None) -> Walked:
-        """Up to so many steps.  Raises Raised with the run, if a handler does."""
-        random = Random(f"{self._seed} {number}")
-        path = [self.space.first]
-        if broken := self._go(path, random, depth or STEPS):
-            return Walked(len(path) - 1, broken.property, self._actions(path, broken))
-        return Walked(len(path) - 1)
-
-    def _go(self, path: list[int], random: Random, depth: int) -> Broken | None:
-        """Goes on from the end of `path`, and leaves its footprints there."""
-        network, checks = self.space.network, self.checks
-        world = path[-1]
-        if broken := checks.worlds([world]):
-            return broken
-        for _ in range(depth):
-            try:
-                table = self.space.table()
-                steps = [s for mask, situations in table for s in situations[world & mask]]
-            except Raised as raised:
-                moves = [move_to(self.space, a, b) for a, b in pairwise(path)]
-                raised.actions = the_way(self.space, moves, raised)
-                raise
-            if not steps:
-                break
-            if broken := checks.steps([world]):
-                return broken
-            world = network.after(world, steps[int(random.random() * len(steps))])
-            if world & network.guard:
-                raise Overflow("copies")
-            path.append(world)
-            if broken := checks.worlds([world]):
-                return broken
-        return None
-
-    def _actions(self, path: list[int], broken: Broken) -> tuple[Action, ...]:
-        moves = [move_to(self.space, a, b) for a, b in pairwise(path)]
-        if broken.move is not None:
-            moves.append(broken.move)
-        return actions_of(self.space, moves)
+            for number in range(first, first + walks):
+                run = Run(walker.runner, walker.checker)
+                walker.take(run, Uniform(run, faults, Random(f"{seed} {number}"), exact, copies))
+        except Violated as violated:
+            violation = found(start, violated.property, run.log)
+        except (KeyboardInterrupt, Stopped):
+            walker.stopped = walker.stopped or "interrupt"
+    return walker.result(violation)
 
 
 def found(start: World, broken: Property, actions: Iterable[Action]) -> Violation:
@@ -128,96 +69,76 @@ def found(start: World, broken: Property, actions: Iterable[Action]) -> Violatio
     return Violation.of(start, broken, short, minimal)
 
 
-class Tally:
-    """What walks came to, one after the other, up to the one that ends the search."""
+class _Walker:
+    """Takes walks within the bounds, and records what they covered."""
 
-    def __init__(self, bounds: Bounds) -> None:
-        self.steps = 0
-        self.depth = 0
+    def __init__(
+        self,
+        start: World,
+        properties: tuple[Property, ...],
+        bounds: Bounds,
+        progress: Callable[[Progress], None],
+    ) -> None:
+        self.runner = Runner(Behaviour(start), self._poll)
+        self.checker = Checker(self.runner.behaviour, properties)
         self.stopped: Bound | None = None
-        self._bounds = bounds
-        self._clock = time.monotonic()
+        self._properties, self._bounds, self._progress = properties, bounds, progress
+        self._began = time.monotonic()
+        self._steps = self._depth = 0
+        self._unreached = self.checker.goals
+        self._unobserved = {o for o in start.rules.observed if not isinstance(o, InFlight)}
 
-    @property
-    def seconds(self) -> float:
-        return time.monotonic() - self._clock
+    def take(self, run: Run, strategy: Uniform) -> None:
+        """Raises Violated, Raised or Stopped."""
+        try:
+            run.check()
+            self._note_goals(run)
+            for depth in range(self._bounds.depth or STEPS):
+                if not strategy.step():
+                    break
+                self._steps += 1
+                self._depth = max(self._depth, depth + 1)
+                self._note_goals(run)
+        finally:
+            observed = zip(self.runner.start.rules.observed, run.ghosts, strict=True)
+            self._unobserved -= {observation for observation, facts in observed if facts}
+        self._poll()
 
-    def count(self, steps: int, broken: bool = False) -> None:
-        self.steps += steps
-        if not broken:
-            self.depth = max(self.depth, steps)
-            if self._bounds.states is not None and self.steps >= self._bounds.states:
-                self.stopped = "states"
+    def _note_goals(self, run: Run) -> None:
+        if self._unreached:
+            state = run.snapshot()
+            self._unreached = [goal for goal in self._unreached if not goal.holds(state)]
 
-    def look(self) -> None:
-        """At the clock."""
-        if self._bounds.seconds is not None and self.seconds >= self._bounds.seconds:
-            self.stopped = self.stopped or "seconds"
+    def _poll(self) -> None:
+        seconds, bounds = time.monotonic() - self._began, self._bounds
+        self._progress(Progress(self._steps + 1, self._steps, self._depth, 0, seconds))
+        if bounds.states is not None and self._steps >= bounds.states:
+            self.stopped = "states"
+        elif bounds.seconds is not None and seconds >= bounds.seconds:
+            self.stopped = "seconds"
+        elif bounds.memory is not None and self._bytes() >= bounds.memory:
+            self.stopped = "memory"
+        if self.stopped:
+            raise Stopped
 
-    def progress(self) -> Progress:
-        return Progress(self.steps + 1, self.steps, self.depth, 0, self.seconds)
+    def _bytes(self) -> int:
+        return self.runner.behaviour.bytes + self.checker.bytes
 
-    def result(
-        self, behaviour: Behaviour, properties: Iterable[Property], violation: Violation | None,
-        reached: Iterable[str], unseen: tuple[str, ...],
-    ) -> Result:  # fmt: skip
-        goals = [p.name for p in properties if p.kind == "eventually"]
+    def result(self, violation: Violation | None) -> Result:
+        behaviour = self.runner.behaviour
+        safety = [p for p in self._properties if p.kind != "eventually"]
         return Result(
             outcome="violation" if violation else "bounded",
             start=behaviour.start,
-            states=self.steps + 1,
-            transitions=self.steps,
-            depth=self.depth,
+            states=self._steps + 1,
+            transitions=self._steps,
+            depth=self._depth,
             frontier=0,
-            seconds=self.seconds,
+            seconds=time.monotonic() - self._began,
             calls=behaviour.calls,
             stopped=None if violation else self.stopped or "walks",
             violation=violation,
-            never_reached=tuple(g for g in goals if g not in set(reached)),
-            unseen=unseen,
+            never_reached=tuple(goal.property.name for goal in self._unreached),
+            unseen=tuple(p.name for p in safety if p.sees and self._unobserved.issuperset(p.sees)),
             behaviour=behaviour,
         )
-
-
-class _Walks:
-    def __init__(
-        self,
-        walker: Walker,
-        bounds: Bounds,
-        walks: range,
-        progress: Callable[[Progress], None],
-    ) -> None:
-        self.walker = walker
-        self.bounds = bounds
-        self.walks = walks
-        self.tell = progress
-        self.tally = Tally(bounds)
-
-    def run(self) -> Result:
-        violation = None
-        with no_garbage():
-            try:
-                violation = self._search()
-            except (KeyboardInterrupt, Stopped):
-                self.tally.stopped = "interrupt"
-        walker, checks = self.walker, self.walker.checks
-        return self.tally.result(
-            walker.space.behaviour,
-            walker.properties,
-            violation,
-            checks.reached,
-            unseen(walker.space, walker.properties),
-        )
-
-    def _search(self) -> Violation | None:
-        tally = self.tally
-        for number in self.walks:
-            walked = self.walker.walk(number, self.bounds.depth)
-            tally.count(walked.steps, walked.broken is not None)
-            if walked.broken is not None:
-                return found(self.walker.space.start, walked.broken, walked.actions)
-            tally.look()
-            self.tell(tally.progress())
-            if tally.stopped:
-                return None
-        return None

@@ -2,6 +2,7 @@
 
 run          the runner: applies one chosen action at a time
 checker      checks safety properties along a run
+uniform      the strategy of random walks; the rest is the fuzzer's
 plan         what the fuzzer may do to a protocol
 limits       which actions stay inside the model
 inputs       the workload, repeated and varied

@@ -16,6 +16,9 @@ R = TypeVar("R", bound=Role)
 CACHED = 20_000
 """Verdicts that are kept for each property."""
 
+VERDICT_BYTES = 600
+"""Roughly what a cached verdict keeps alive."""
+
 
 class Snapshot(NamedTuple):
     """What properties can see of a run.  The network is empty unless one of them observes it."""
@@ -47,19 +50,19 @@ class Check:
         self.property = checked
         self.reads_nodes = self.reads_time = False
         self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
-        self._verdicts: dict[Hashable, bool] = {}
+        self.verdicts: dict[Hashable, bool] = {}
 
     def holds(self, *states: Snapshot) -> bool:
-        verdict = self._verdicts.get(tuple(map(self._key, states)))
+        verdict = self.verdicts.get(tuple(map(self._key, states)))
         if verdict is None:
             try:
                 verdict = bool(self.property(*[_View(self, state) for state in states]))
             except Exception as error:  # a user's property may raise anything
                 cause = f"{type(error).__name__}: {error}"
                 raise SearchError(f"the property {self.property.name} raised {cause}") from error
-            if len(self._verdicts) >= CACHED:
-                self._verdicts.clear()
-            self._verdicts[tuple(map(self._key, states))] = verdict
+            if len(self.verdicts) >= CACHED:
+                self.verdicts.clear()
+            self.verdicts[tuple(map(self._key, states))] = verdict
         return verdict
 
     def _key(self, state: Snapshot) -> Hashable:
@@ -76,12 +79,17 @@ class Checker:
     """The properties of a run, by kind."""
 
     def __init__(self, behaviour: Behaviour, properties: Iterable[Property]) -> None:
-        checks = [Check(behaviour, p) for p in properties]
+        self._checks = checks = [Check(behaviour, p) for p in properties]
         self.goals = [c for c in checks if c.property.kind == "eventually"]
         self._invariants = [c for c in checks if c.property.kind == "always"]
         self.transitions = [c for c in checks if c.property.kind == "between"]
         self._global = [c for c in self.transitions if c.property.each is None]
         self._local_steps: set[tuple[int, int, int]] = set()
+
+    @property
+    def bytes(self) -> int:
+        cached = sum(len(check.verdicts) for check in self._checks) + len(self._local_steps)
+        return VERDICT_BYTES * cached
 
     def check_state(self, state: Snapshot) -> None:
         """Raises Violated."""
