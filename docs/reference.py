@@ -21,6 +21,7 @@ from playground.text.grammar import WORDS
 from playground.text.terms import TERMS
 from playground.tui.dialogs.pages import SIGNS
 from playground.tui.keys.actions import COMPARE, COURSE, GROUPS, LECTURE, MENU, PLAY, UserAction
+from playground.tui.keys.borrowed import IN_LECTURE
 from playground.tui.keys.keynames import printed
 from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, books
 
@@ -117,6 +118,7 @@ def reference() -> str:
         _rows(MENU),
         "In a lecture:\n",
         _rows(LECTURE),
+        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in IN_LECTURE)}.\n",
         "Side by side:\n",
         _rows(COMPARE),
         "In a course:\n",

@@ -277,7 +277,7 @@ class Playground(TypedAhead, Notices):
         self.game = opened
         self._put(screen)
         if self._lecturing and isinstance(screen, play.Play | compare.Compare):
-            screen.call_after_refresh(screen.action_lecture)
+            screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
     def _put(self, screen: Screen[None]) -> None:
         """In the place of all that is on the screen."""

@@ -38,11 +38,10 @@ async def test_a_long_question_leaves_pbft_its_panes_and_diagram(size):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("name", scenarios.names())
 @on_screen
-async def test_large_letters_take_only_spare_rows_in_every_scenario(name, size):
-    await sweep(name, size)
+async def test_large_letters_take_only_spare_rows_in_every_scenario(name):
+    await sweep(name, SIZES[0])  # the smallest screen that has large letters
 
 
 @pytest.mark.slow

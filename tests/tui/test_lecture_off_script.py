@@ -111,9 +111,19 @@ async def test_commands_in_a_course_fire_no_keys():
         await d.until(lambda: "no run to act on" in d.notices(), 20)
         await d.press("escape")
         assert d.where == "Page"
-        type_at_once(d, "  :step\n")
-        await d.until(lambda: d.where == "Lecture" and "1 of" in d.text(), 20)
-        await d.until(lambda: DIVERGED in d.text() or "nothing can" in d.notices().lower(), 20)
+        type_at_once(d, " :crash S1\n")
+        await d.until(lambda: d.where == "Lecture" and DIVERGED in d.text(), 20)
+        assert d.log() == ["crash S1"]
+
+
+@on_screen
+async def test_after_the_script_space_continues_a_run_that_has_left_it():
+    async with playing(size=SIZE, until=11) as d:
+        await d.press("L")
+        await d.command("forge Prepare p1>a1 n=(9, p1)")
+        before = d.step
+        await d.press("space")
+        assert d.step == before + 1
 
 
 @pytest.mark.parametrize("comparison", [False, True])

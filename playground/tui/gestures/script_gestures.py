@@ -50,7 +50,10 @@ class ScriptGestures(Part):
             if self.play.game.place is not None and not self.play.story.passed:
                 self.play.app.call_later(self.play.app.run_action, "following")
                 return
-            self._bring_story()  # it says that this is the end
+            if self.play.story.passed and self.play.story.withheld:  # free play has begun
+                self.play.auto.step()
+            else:
+                self._bring_story()  # it says that this is the end
             return
         first = self.play.game.session.state.step
         try:

@@ -11,7 +11,6 @@ from textual.app import ComposeResult
 from textual.binding import BindingType
 from textual.containers import Container, Horizontal
 from textual.message import Message
-from textual.widgets import Input, Static
 
 from playground.session.long_run import LongTask
 from playground.session.session import Session
@@ -25,9 +24,9 @@ from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, plain, visible
 from playground.tui.dialogs.pages import help_page
 from playground.tui.dialogs.pick_screen import HelpScreen
-from playground.tui.gestures.command_line import CommandLine, Completions
 from playground.tui.keys.actions import COMPARE, bindings, key_of
 from playground.tui.lazy import later
+from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.lane_story import LaneStory
 from playground.tui.session.story import (
@@ -76,7 +75,7 @@ TALL, TALLER = 32, 50
 """Rows from which diagrams are shown as well, and get as much room as the nodes."""
 
 
-class Compare(QuizScreen):
+class Compare(QuizScreen, CommandScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "compare.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(COMPARE)]
@@ -112,10 +111,7 @@ class Compare(QuizScreen):
             yield Prose(id="differences", indent=2, title="where they differ")
         with Horizontal(id="lanes"):
             yield from self._lanes
-        with Horizontal(id="command-row"):
-            yield Static(":", id="colon")
-            yield CommandLine(self.possible)
-        yield Completions(self.possible)
+        yield from self.command_rows()
         yield KeyBar(COMPARE)
         yield Prose(id="too-small")
 
@@ -259,10 +255,10 @@ class Compare(QuizScreen):
             try:
                 self._show(turning)
             except BadInput as error:
-                self._warn(error.sentence)
+                self.warn(error.sentence)
                 return
             if self.side_by_side.turns[-1].cut_short:
-                self._warn("stopped after as many steps in each lane that went on")
+                self.warn("stopped after as many steps in each lane that went on")
 
         esc = long_run_screen.stops(key_of("back", COMPARE), "undoes it all")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
@@ -279,7 +275,7 @@ class Compare(QuizScreen):
     def _tell_end(self) -> None:
         """Does every lane end as the script says?"""
         for name, e in (each for each in self.side_by_side.end() if not each[1].ok):
-            self._warn(f"{name}: expected {e.what} = {e.expected}, and it is {e.got}")
+            self.warn(f"{name}: expected {e.what} = {e.expected}, and it is {e.got}")
 
     def execute(self, typed: str) -> str | None:
         """A line that was typed; returns what is wrong with it."""
@@ -294,10 +290,7 @@ class Compare(QuizScreen):
 
     def _act(self, line: str | None = None) -> None:
         if wrong := self.advance(line):
-            self._warn(wrong)
-
-    def _warn(self, sentence: str) -> None:
-        self.notify(visible(sentence), severity="warning", markup=False)
+            self.warn(wrong)
 
     def _tell(self, sentence: str) -> None:
         self.notify(sentence, markup=False)
@@ -372,9 +365,6 @@ class Compare(QuizScreen):
         lecturing = compare_lecture.CompareLecture(self)
         self.app.push_screen(lecturing, lambda _: self.sync())
 
-    def action_command(self) -> None:
-        self.query_one(CommandLine).open()
-
     def action_help(self) -> None:
         self.app.push_screen(HelpScreen(help_page(COMPARE)), self._picked)
 
@@ -387,23 +377,6 @@ class Compare(QuizScreen):
     def _picked(self, action: str | None) -> None:
         if action:
             self.call_later(self.run_action, action)
-
-    def on_paste(self, event: events.Paste) -> None:
-        self.query_one(CommandLine).take(event.text)
-
-    @on(Input.Submitted, "#command")
-    def _typed(self, event: Input.Submitted) -> None:
-        command = self.query_one(CommandLine)
-        if not event.value.strip():
-            command.close()
-        elif wrong := self.execute(event.value):
-            self._warn(wrong)
-        else:
-            command.done(event.value)
-
-    @on(Input.Changed, "#command")
-    def _typing(self, event: Input.Changed) -> None:
-        self.query_one(Completions).look(event.value)
 
     @on(LaneView.Picked)
     def _clicked(self, event: LaneView.Picked) -> None:

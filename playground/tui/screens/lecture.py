@@ -102,9 +102,10 @@ class Lecture(LectureView):
         """Reveal the answer or take the next step, as on the play screen."""
         self.selecting = False
         game, story = self.game, self.story
+        free = self.running or not self.has_script or (story.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
-        elif self.running or not self.has_script or game.scripted or story.open or story.found_more:
+        elif free or game.scripted or story.open or story.found_more:
             before = story.place, story.open
             self.play.script.action_next()
             if self._auto and before == (story.place, story.open) and self.app.screen is self:

@@ -242,7 +242,7 @@ class Play(QuizScreen):
         self.query_one(ClusterPane).select(queue.key)
         queue.entitle("in flight", queue.remark())
         if step:
-            self._show_moment(*diagram.told())
+            self._show_moment(*diagram.told(columns))
         elif queue.flight is None:
             some = "Nothing that fits is in flight; esc shows all."
             nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
