@@ -142,7 +142,6 @@ class Play(QuizScreen):
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        self.query_one("#moment", Prose).can_focus = False
         self.hearing.begin()
         self.panes.lay_out(*self.app.size)
         self.sync(self.game.began)
@@ -234,7 +233,8 @@ class Play(QuizScreen):
             return
         diagram, queue = self.query_one(SpaceTime), self.query_one(Queue)
         step = diagram.step if diagram.has_focus else 0
-        columns = self.query_one("#effect", Prose).columns or COLUMNS
+        effect = self.query_one("#effect", Prose)
+        columns = (effect if effect.display else diagram).columns or COLUMNS
         shown = state, queue.key, step, diagram.size_of_row, (columns, queue.columns)
         if shown == self._effect:
             return
