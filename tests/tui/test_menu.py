@@ -80,7 +80,7 @@ async def test_a_session_is_left_for_the_menu_and_continued() -> None:
         assert d.where == "Play"
         assert d.step == 8 and "narration · 2 of 11" in d.text()
         await d.press("space")
-        assert "narration · 6 of 11" in d.text()
+        assert "narration · 3 of 11" in d.text()
 
 
 @on_screen
