@@ -64,7 +64,7 @@ def read(path: Path) -> tuple[dict[str, Any], list[str]]:
     text = path.read_bytes().decode("utf-8-sig", "surrogateescape")
     whole, _, _torn = text.rpartition("\n")
     if not whole.strip():
-        raise ValueError("it is empty")
+        raise ValueError("it has no complete line" if text.strip() else "it is empty")
     header, *lines = filter(None, (line.strip(" \t\r") for line in whole.split("\n")))
     about = json.loads(header)
     if not isinstance(about, dict):

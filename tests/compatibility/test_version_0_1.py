@@ -40,16 +40,22 @@ def test_a_scenario_plays_to_the_end_that_it_had(name: str) -> None:
     assert played(HERE / f"{name}.toml").session.state.step
 
 
+@pytest.mark.parametrize("path", sorted(HERE.glob("further_violations/*")), ids=lambda p: p.stem)
+def test_a_scenario_that_names_only_some_violations_passes_with_a_warning(path):
+    assert played(path).warnings()
+
+
 def test_a_comparison_ends_as_it_did() -> None:
     compared = SideBySide(HERE / "first_crash.toml")
     assert [row.differs for row in compared.play()] == [True, True]
     assert compared.end() and all(expectation.ok for _, expectation in compared.end())
 
 
-def test_a_journal_is_resumed_where_it_was_left(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("encoding", "newline"), [("utf-8", "\n"), ("utf-8-sig", "\r\n")])
+def test_a_journal_is_resumed_where_it_was_left(tmp_path, encoding, newline):
     text = (HERE / "session.journal").read_text(encoding="utf-8")
     kept = tmp_path / "session.journal"
-    kept.write_text(text.replace("/home/learner", HERE.as_posix()), encoding="utf-8")
+    kept.write_text(text.replace("/home/learner", HERE.as_posix()), encoding, newline=newline)
     resumed = journal.resume(kept)
     assert resumed.problem is None and resumed.playback is not None
     assert resumed.playback.done == resumed.playback.total == 5

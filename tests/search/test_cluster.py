@@ -11,10 +11,12 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
+import psutil
 import pytest
 
 from playground.protocol import Instant, System, Verdict, always, between
 from playground.search import Bounds, Faults, Progress, SearchError, search
+from playground.search.cluster.reach import reach
 from playground.search.errors import Stopped
 from playground.search.result import Result
 from playground.session_search.find import hunt
@@ -192,3 +194,17 @@ def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setitem(sys.modules, "distributed", None)
     with pytest.raises(SearchError, match=r"pip install 'protocol-playground\[cluster\]'"):
         search(paxos(), [agreement], ANY, cluster="127.0.0.1:8786")
+
+
+@pytest.mark.slow
+def test_a_local_cluster_listens_on_the_loopback_only():
+    pytest.importorskip("distributed")
+
+    def listening():
+        own = psutil.Process()
+        sockets = (s for p in (own, *own.children(recursive=True)) for s in p.net_connections())
+        return {s.laddr for s in sockets if s.status == psutil.CONN_LISTEN}
+
+    before = listening()
+    with reach("local"):
+        assert {address.ip for address in listening() - before} == {"127.0.0.1"}

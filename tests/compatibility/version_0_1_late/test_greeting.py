@@ -1,0 +1,29 @@
+"""Facts about Greeting.  Run them with `python -m pytest`."""
+
+from __future__ import annotations
+
+from playground.testing import Faults, load, replay, search, simulate
+
+PROTOCOL = load("greeting.py", __file__)
+
+
+def test_without_failures_it_costs_two_messages_and_two_delays() -> None:
+    run = simulate(PROTOCOL)
+    assert run.verdicts() == {"right": {"holds": 1}, "answered": {"reached": 1}}
+    assert (run.cost()["total"], run.cost()["delays"]) == (2, 2)
+
+
+def test_a_lost_answer_leaves_the_client_waiting() -> None:
+    run = replay(PROTOCOL, ["ask c1 Wonder text=hi", "deliver Question c1>s", "drop Answer s>c1"])
+    assert run.refused is None
+    assert (run.nodes["c1"].question, run.nodes["c1"].answer) == ("hi", None)
+
+
+def test_no_run_with_two_faults_breaks_anything() -> None:
+    search(PROTOCOL.module, faults=Faults(drops=1, duplicates=1, timers=2)).check()
+
+
+def test_an_answer_comes_however_unlucky_the_run() -> None:
+    runs = simulate(PROTOCOL, 20, setup={"clients": 2}, schedule="random", loss=0.3, duplicate=0.3)
+    assert runs.violations == []
+    assert runs.verdicts()["answered"] == {"reached": 20}
