@@ -8,7 +8,8 @@ limits       which actions stay inside the model
 inputs       the workload, repeated and varied
 traitors     what Byzantine nodes send
 adversary    the moves that strategies are made of
-strategies   the portfolio
+strategies   ways to combine moves
+epochs       one more, for protocols with leaders
 features     abstractions of states and steps
 corpus       runs that ended in rare states
 convergence  continues a run without faults, towards its goals

@@ -48,6 +48,8 @@ class Rates(NamedTuple):
     reboot       that a crashed node recovers at once
     loss         that a message which cannot be delayed any longer is lost
     improvise    that a lie is made from the run and not taken from the prepared ones
+    second       that the traitors back what an honest node has just sent
+    pause        that time skips some deadlines, where delays have no bound
     """
 
     duplicate: float = 0
@@ -55,6 +57,8 @@ class Rates(NamedTuple):
     reboot: float = 0
     loss: float = 0
     improvise: float = 0
+    second: float = 0
+    pause: float = 0
 
     @classmethod
     def draw(cls, random: Random) -> Rates:
@@ -64,6 +68,8 @@ class Rates(NamedTuple):
             reboot=random.choice((1, 1, 0.5)),
             loss=random.choice((0.1, 0.5, 0.9)),
             improvise=random.choice((0, 0.3, 0.9)),
+            pause=random.choice((0, 0.3, 0.8)),
+            second=random.choice((0, 0.5, 1, 1)),
         )
 
 
@@ -81,7 +87,7 @@ class Adversary:
         self.fresh = list(run.network)
         self.unasked = list(limits.plan.inputs.workload)
         self.requests: Sequence[Request] = ()
-        self.quota = self.serial = 0
+        self.quota = self.serial = self._nesting = 0
 
     def fork(self) -> Adversary:
         other = Adversary(self.run.fork(), self.limits, self.random)
@@ -101,10 +107,13 @@ class Adversary:
             return False
         pid = node_of(action)
         crashes = self.random.random() < self.rates.crash_point and self._cut_short(pid, action)
-        self.fresh += self.run.apply(action)
+        sent = self.run.apply(action)
+        self.fresh += sent
         if crashes:
             self._after_crash(pid)
         self.choose(pid)
+        if self.run.corrupt and self.random.random() < self.rates.second:
+            self._second(sent)
         return True
 
     def _cut_short(self, pid: Pid, action: Action) -> bool:
@@ -179,8 +188,25 @@ class Adversary:
         prepared = self.limits.plan.forgeries(run.corrupt)
         improvise = not prepared or random.random() < self.rates.improvise
         lie = improvised(run, side, random) if improvise else random.choice(prepared)
-        if lie and lie.dst in side and self.attempt(Forge(lie)):
-            self.deliver(self.fresh.pop())
+        if lie and lie.dst in side:
+            self._forge(lie)
+
+    def _second(self, sent: Sequence[Envelope]) -> None:
+        """Let the traitors send a node its own messages: they vote for whatever it votes for."""
+        for pid, message, path in dict.fromkeys((e.src, e.message, e.path) for e in sent):
+            for traitor in sorted(self.run.corrupt):
+                self._forge(Envelope(traitor, pid, message, path=path))
+
+    def _forge(self, lie: Envelope) -> None:
+        """Forge and deliver a message, unless its receiver would ignore it."""
+        run, forge = self.run, Forge(lie)
+        deaf = lie.dst in run.down | run.corrupt or run.agenda(lie.dst).options
+        if deaf or self._nesting > PROBES or not self.limits.allows(run, forge):
+            return
+        if run.has_effect(Deliver(run.runner.forgery(lie, run.corrupt).made), forge):
+            self._nesting += 1  # the reply to a lie may be seconded in turn
+            self.deliver(*run.apply(forge))
+            self._nesting -= 1
 
     # ---- time
 
@@ -233,6 +259,11 @@ class Adversary:
         if not any(map(run.timers, side)):
             due = run.until_due()
             by = Instant(1) if due is None else due
+            if delay is None and self.random.random() < self.rates.pause:
+                deadlines = [
+                    when for pid in run.pids for when in run.agenda(pid).deadlines.values()
+                ]
+                by = max(by, self.random.choice(deadlines or [run.now]) - run.now)
             if self.random.random() < 0.15 and by.denominator < 100:
                 by /= 2
             if by:
@@ -268,7 +299,7 @@ class Adversary:
         """Report a leader, a suspicion or a new view to one node or to all of a side."""
         run, random = self.run, self.random
         kinds = list(self.limits.takers.items())  # the first is the most disruptive
-        kind, takers = kinds[0] if random.random() < 0.7 else random.choice(kinds)
+        kind, takers = kinds[0] if random.random() < 0.8 else random.choice(kinds)
         informed = [pid for pid in takers if pid in side]
         if not informed:
             return
@@ -283,7 +314,7 @@ class Adversary:
 
     # ---- inputs
 
-    def ask(self, side: Sequence[Pid]) -> None:
+    def ask(self, side: Sequence[Pid], candidates: int = 2) -> None:
         """Give a node its next input, one of the workload, or a new one."""
         run = self.run
         idle = [pid for pid in side if run.body(pid).program is None]
@@ -291,7 +322,7 @@ class Adversary:
         options += [ask for ask in self.unasked if ask.pid in idle]
         if self.serial < self.quota and (not options or self.random.random() < 0.8):
             options += [request for request in self.requests if request.pid in idle]
-        tried = self.random.sample(options, min(len(options), self.random.choice((1, PROBES))))
+        tried = self.random.sample(options, min(len(options), candidates))
         asks = [self._invent(each) if isinstance(each, Request) else each for each in tried]
         possible = [ask for ask in asks if ask and self.limits.allows(run, ask)]
         if possible:  # a leader sends more on a request than a node that only queues it

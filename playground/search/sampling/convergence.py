@@ -69,7 +69,7 @@ def stall(run: Run, limits: Limits) -> Stall | None:
     adversary.serial = SERIAL
     for attempt in range(1 + RETRIES):
         mark = len(run.log)
-        for request in _new_requests(adversary, stuck=bool(missed)):
+        for request in _new_requests(adversary, bool(missed), last=attempt == RETRIES):
             if run.body(request.pid).program is None:
                 adversary.request(request)
         if new := tuple(action for action in run.log[mark:] if isinstance(action, Ask)):
@@ -81,9 +81,12 @@ def stall(run: Run, limits: Limits) -> Stall | None:
 
 
 def _tolerated(limits: Limits) -> frozenset[Pid]:
-    """Return the nodes that may stay down.  A model in which any number of nodes may crash and
-    recover, such as that of two-phase commit, promises progress only once they are back."""
-    return limits.counted if 2 * limits.model.crashes < len(limits.counted) else frozenset()
+    """Return the nodes that may stay down: those of whose role the model lets only a minority
+    fail.  A lone coordinator or proposer may block everybody until it is back."""
+    nodes = limits.plan.start.nodes
+    peers = Counter(type(nodes[pid]) for pid in limits.counted)
+    most = limits.model.crashes + limits.byzantine
+    return frozenset(pid for pid in limits.counted if 2 * most < peers[type(nodes[pid])])
 
 
 def _expects_progress(adversary: Adversary) -> bool:
@@ -93,13 +96,21 @@ def _expects_progress(adversary: Adversary) -> bool:
     return not clients or not clients <= run.down
 
 
-def _new_requests(adversary: Adversary, stuck: bool) -> list[Request]:
-    """Return one request for a healthy system, and all for one that is stuck.  A client that waits
-    for an answer keeps waiting: a new request would abandon the one that is stuck."""
-    run = adversary.run
-    requests = [r for r in adversary.limits.plan.inputs.repeats if r.pid not in run.down]
+def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[Request]:
+    """Return one request for a healthy system, and the whole workload for one that is stuck.
+
+    A client that waits for an answer keeps waiting, as a new request would abandon the old one.
+    The last attempt adds inputs without arguments, which often stand for a user's timeout.
+    """
+    run, inputs = adversary.run, adversary.limits.plan.inputs
+    requests = [r for r in inputs.repeats if r.pid not in run.down]
+    clients = {ask.pid for ask in inputs.workload}
+    if clients and clients.isdisjoint(run.down):
+        requests = [r for r in requests if r.pid in clients]
     if not stuck:
         return requests[:1]
+    if last:
+        requests += [r for r in inputs.others if not r.templates[0].fields]
     return [r for r in requests if not is_one_at_a_time(r.templates[0].kind)]
 
 

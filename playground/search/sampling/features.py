@@ -36,6 +36,8 @@ class Features:
             i, before, action, after = change
             old, new = self._of(i, before), self._of(i, after)
             moved = [(n, _relation(old.get(n), v)) for n, v in new.items() if v != old.get(n)]
+            if self._behaviour.bodies[i][after].down:
+                moved = []  # every combination of lost variables would count as a discovery
             found = self._changes[change] = (_event(action, old), *moved)
         return found
 

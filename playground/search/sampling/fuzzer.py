@@ -18,18 +18,33 @@ from playground.search.sampling.adversary import Adversary
 from playground.search.sampling.checker import Checker, Violated
 from playground.search.sampling.convergence import Stall, stall
 from playground.search.sampling.corpus import Corpus
+from playground.search.sampling.epochs import epoch
 from playground.search.sampling.features import Features
 from playground.search.sampling.limits import Limits
 from playground.search.sampling.plan import Plan
 from playground.search.sampling.run import Run, Runner
-from playground.search.sampling.strategies import PHASES, Strategy
+from playground.search.sampling.strategies import Strategy
 from playground.search.sampling.traitors import corruptions
 
 FIRST_BATCH, LATER_BATCHES = (3_000, 0.3), (30_000, 0.06)
 """The steps in a batch, and the share of them that goes to liveness checks."""
 
+PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
+    (Strategy.scatter, 6),
+    (Strategy.partition, 6),
+    (Strategy.hold_kinds, 5),
+    *[(epoch, 3)] * 4,
+)
+"""The kinds of phase, each with how many of them make a short run."""
+
+INPUTS = 8
+"""Inputs in a run beyond the workload, at most.  Checking long histories takes long."""
+
 LONGEST_RUN = 600
 """Steps after which a run starts no further phase."""
+
+RESUME = 0.6
+"""The share of runs that continue one from the corpus."""
 
 CHECK_COST = 10
 """Steps that are charged for a liveness check besides those it takes."""
@@ -120,19 +135,15 @@ class Fuzzer:
             report()
             effort.runs += 1
             liveness = bool(self._checker.goals) and on_liveness < share * runner.steps
-            resume = not liveness and bool(corpus) and random.random() < 0.75
+            resume = not liveness and bool(corpus) and random.random() < RESUME
             adversary = corpus.pick(random) if resume else self._adversary(random)
             try:
                 if resume:
-                    adversary.quota = 8
+                    adversary.quota = INPUTS
                 else:
                     self._begin(adversary, liveness)
-                phases = (
-                    random.choice((3, 6, 10))
-                    if resume
-                    else random.choice((2, 5, 12) if liveness else (6, 12, 24))
-                )
-                self._explore(adversary, corpus, phases)
+                lengths = (0.4, 1, 2) if liveness else (1, 1.5) if resume else (1.5, 2, 3)
+                self._explore(adversary, corpus, random.choice(lengths))
                 if liveness:
                     before = runner.steps
                     self._check_liveness(adversary, tally)
@@ -159,7 +170,7 @@ class Fuzzer:
             adversary.drift([pid])
         # Other inputs, such as removing a server, may rightly put a goal out of reach.
         adversary.requests = inputs.repeats if liveness else inputs.select(random)
-        adversary.quota = random.choice((0, 3, 8, 8, 8))
+        adversary.quota = random.choice((0, 3, INPUTS, INPUTS, INPUTS))
         rounds = run.model.timing == "rounds"  # such protocols expect inputs before round 1
         if rounds:
             for _ in range(random.choice((0, len(run.pids)))):
@@ -167,12 +178,12 @@ class Fuzzer:
         if rounds or random.random() < 0.3:
             adversary.ask_workload()
 
-    def _explore(self, adversary: Adversary, corpus: Corpus, phases: int) -> None:
+    def _explore(self, adversary: Adversary, corpus: Corpus, length: float) -> None:
         run, random = adversary.run, adversary.random
         # Checks cost more than steps, and most violations persist.  Some runs check every state.
         run.stride = random.choice((1, 4, 16, 16, 64, 64, 64, 64))
-        strategy, phase = Strategy(adversary), random.choice(PHASES)
-        for _ in range(phases):
+        strategy, (phase, count) = Strategy(adversary), random.choice(PORTFOLIO)
+        for _ in range(round(count * length)):
             if len(run.log) > LONGEST_RUN:
                 break
             phase(strategy)

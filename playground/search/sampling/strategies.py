@@ -31,20 +31,21 @@ class Strategy:
         choice = self.random.choice
         adversary.rates = Rates.draw(self.random)
         self.side: Sequence[Pid] = self.run.pids
-        self.stale = choice((0, 0, 0.2, 0.7))
+        self.stale = choice((0, 0, 0, 0.2, 0.6))
         self.hold = choice((0.1, 0.3, 0.45))
         self.lies = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
         self.delay = choice((0, 0.1, 0.3, 0.5))
+        self.crashes = choice((0, 0, 0.3, 1.2))
         self.calm = choice((0.5, 0.75, 0.9))
         weights: dict[Move, float] = {
             adversary.timeout: choice((0.3, 0.3, 2)),
-            adversary.suspect: choice((0.3, 2, 3)),
+            adversary.suspect: choice((0.3, 1, 2)),
             adversary.ask: choice((1, 3)),
-            adversary.crash: choice((0, 0, 0.3, 2)),
+            adversary.crash: self.crashes,
             adversary.deliver_stale: choice((0, 1)),
             adversary.deliver_delayed: choice((0, 0.5, 1)),
             adversary.release: choice((0, 0, 0.5)),
-            adversary.oracle: choice((0.3, 3, 5)) if adversary.limits.takers else 0,
+            adversary.oracle: choice((0.3, 1, 3)) if adversary.limits.takers else 0,
             adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
         }
         self._moves, self._weights = list(weights), list(weights.values())
@@ -54,13 +55,13 @@ class Strategy:
         adversary, random = self.adversary, self.random
         self.side = self.run.pids
         for _ in range(5):
-            self._lie()
+            self.lie()
             if not adversary.fresh or random.random() > self.calm:
                 self._move()(self.side)
             elif random.random() < self.delay:
                 adversary.take_fresh()
             else:
-                self._deliver(adversary.take_fresh())
+                self.deliver(adversary.take_fresh())
 
     def partition(self) -> None:
         """Isolate some nodes, make one move, deliver for a while, and delay the rest."""
@@ -71,11 +72,11 @@ class Strategy:
             move(self.side)
             left = random.choice((0, random.randint(1, nodes), random.randint(1, nodes**2), BURST))
             while left:
-                self._lie()
+                self.lie()
                 if not adversary.fresh:
                     break
                 if (envelope := adversary.take_fresh()).dst in self.side:
-                    self._deliver(envelope)
+                    self.deliver(envelope)
                     left -= 1
         adversary.fresh.clear()
 
@@ -93,7 +94,7 @@ class Strategy:
     def _deliver_by_kind(self, receivers: dict[type, Sequence[Pid]]) -> None:
         adversary, random = self.adversary, self.random
         for _ in range(BURST):
-            self._lie()
+            self.lie()
             if not adversary.fresh:
                 return
             envelope = adversary.take_fresh()
@@ -104,11 +105,11 @@ class Strategy:
                     random.sample(self.side, random.randrange(2)) if held else self.side
                 )
             if dst in receivers[kind]:
-                self._deliver(envelope)
+                self.deliver(envelope)
             elif random.random() < self.stale / 2:  # the sender may take an old reply for a new one
                 adversary.deliver_stale([envelope.src])
 
-    def _deliver(self, envelope: Envelope) -> None:
+    def deliver(self, envelope: Envelope) -> None:
         """Deliver a message, or an older one of its kind in its place."""
         adversary = self.adversary
         if self.random.random() < self.stale:
@@ -136,10 +137,7 @@ class Strategy:
             isolated = min(self.random.choice((0, 1, 1, 1, (len(pids) - 1) // 2)), len(pids) - 1)
             self.side = self.random.sample(pids, len(pids) - isolated)
 
-    def _lie(self) -> None:
+    def lie(self) -> None:
         if self.lies:
             for _ in range(int(self.lies + self.random.random())):
                 self.adversary.lie(self.side)
-
-
-PHASES = (Strategy.scatter, Strategy.partition, Strategy.partition, *[Strategy.hold_kinds] * 3)

@@ -24,9 +24,12 @@ def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
     if most <= 0:
         return []
     count = most if random.random() < 0.8 else random.randrange(most)
+    pids = list(candidates)
+    if random.random() < 0.5:  # the first nodes usually lead first
+        pids = pids[: count + random.randrange(2)]
     return [
         Corrupt(pid, random.choice([None, candidates[pid][0], random.choice(candidates[pid])]))
-        for pid in random.sample(list(candidates), count)
+        for pid in random.sample(pids, count)
     ]
 
 
