@@ -150,3 +150,12 @@ async def test_the_bar_below_is_a_slider_that_travels_where_it_is_let_go() -> No
         assert d.step == tip and 0 < there < tip // 2 and "◇" in d.text()
         await d.pilot.mouse_up("#diagram", offset=(20, edge - 2))
         assert d.step == there and d.log()[-1] == f"goto {there}"
+
+
+@on_screen
+async def test_x_opens_the_code_of_the_highlighted_message_or_of_a_past_step():
+    async with playing(size=(80, 24), until=1) as d:
+        await d.press("X")
+        assert "what m7 would do" in d.text() and "self.accepted = (n, value)" in d.text()
+        await d.press("escape", "3", "home", "down", "X")
+        assert "a1 · Acceptor.promise" in d.text() and "(1,p1) >= (0,none)  is true" in d.text()

@@ -26,14 +26,14 @@ def test_words_are_found_by_their_columns() -> None:
 @on_screen
 async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_was() -> None:
     async with playing(until=1) as d:
-        await d.press("x")
+        await d.press("h")
         game = d.app.game
         await click_word(d, "ballot", d.play.query_one("#story"))
         assert "One numbered attempt" in d.text() and "Example: One round is enough" in d.text()
         await d.press("enter")
         await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
         await d.press("space", "m", "x")
-        assert d.app.game is game and d.log()[-2:] == ["drop m7", "drop m8"]
+        assert d.app.game is game and d.log()[-2:] == ["hold m7", "drop m7"]
 
 
 @on_screen

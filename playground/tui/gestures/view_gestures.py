@@ -12,17 +12,22 @@ from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.diagram import COUNTED
+from playground.views.preview import preview, preview_lines
 from playground.views.view import addressed, node_view
 
 if TYPE_CHECKING:
-    from playground.tui.dialogs import jump, pages
+    from playground.tui.dialogs import jump, pages, pick_screen
     from playground.tui.gestures import command_line as entry
     from playground.tui.screens import lecture
 else:
     entry = later("playground.tui.gestures.command_line")
     jump = later("playground.tui.dialogs.jump")
     lecture = later("playground.tui.screens.lecture")
+    pick_screen = later("playground.tui.dialogs.pick_screen")
     pages = later("playground.tui.dialogs.pages")
+
+PAGE_MARGIN = 8
+"""Columns around the text of a page."""
 
 COPIED = 1000
 """So many steps of the log are copied at most, the last ones."""
@@ -125,6 +130,22 @@ class ViewGestures(Part):
         if mark is None:
             where = "after" if by > 0 else "before"
             self.play.notice(f"nothing is marked {where} step {diagram.step}")
+
+    def action_code(self) -> None:
+        """Open the code trace of the highlighted message, or of the diagram's selected step."""
+        diagram, queue = self.pane(SpaceTime), self.pane(Queue)
+        columns = self.play.app.size.width - PAGE_MARGIN
+        if queue.flight is not None and not (diagram.has_focus or queue.hidden):
+            found = preview(self.play.game.session, queue.flight)
+            title = f"what {queue.flight.name} would do · {found.title}"
+            lines = preview_lines(found, columns)
+        elif diagram.step:
+            title, lines = diagram.told(columns)
+        else:
+            self.play.notice("there is no step to trace yet")
+            return
+        items = [pick_screen.Item(each) for each in lines]
+        self.play.app.push_screen(pick_screen.PickScreen(title, items, columns + 2))
 
     def action_clocks(self) -> None:
         diagram = self.play.query_one(SpaceTime)

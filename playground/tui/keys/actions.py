@@ -156,6 +156,8 @@ PLAY: tuple[UserAction, ...] = (
                "The last crash, cut, bookmark ..."),
     UserAction("view.next_mark", "landmark(1)", "right_curly_bracket", "next mark",
                "The next crash, cut, bookmark ..."),
+    UserAction("view.code", "code", "X", "code",
+               "The full code trace of the selected step or message.", yields=True),
     UserAction("view.clocks", "clocks", "V", "clocks", "Vector clocks in the diagram."),
     UserAction("view.lecture", "lecture", "L", "lecture",
                "Large, for an audience: ? lists its keys.", 9),

@@ -23,7 +23,7 @@ ON_MESSAGE = frozenset({"deliver", "drop", "duplicate", "hold", "edit", "mark", 
 """Actions on the highlighted or marked messages."""
 
 _SHARED = {*TYPED_FOR_LANES, "command", "return", "undo", "undo_all", "step", "tick", "finish"}
-_ONE_RUN = {"redo", "goto", "history", "until", "random", "clock", "search", "show", "save"}
+_ONE_RUN = {"redo", "goto", "history", "until", "random", "clock", "search", "show", "save", "code"}
 
 IN_COMPARISON = tuple(action for action in PLAY if action.id in _SHARED)
 IN_LECTURE = tuple(action for action in PLAY if action.id in _SHARED | _ONE_RUN | ON_MESSAGE)

@@ -255,8 +255,9 @@ class Play(QuizScreen):
 
     def _show_moment(self, title: str, told: list[Line]) -> None:
         """The chosen step or steps, beside the diagram or in its tab."""
-        self._prose("effect", title, told)
-        first = line((f" {title}: ", "now"), *told[0])
+        hint = f"{key_of('code')} shows all"
+        self._prose("effect", title, told, hint)
+        first = line((f" {title}: ", "now"), *told[0], (f" · {hint}", "dim"))
         self.query_one("#moment", Prose).say([first, *(line(" ", *each) for each in told[1:])])
 
     def show_effect_anew(self) -> None:
