@@ -55,6 +55,7 @@ def measured(name: str, wanted: Search, address: str) -> None:
 
 def main() -> None:
     options: dict[str, Any] = {"dashboard_address": "127.0.0.1:0", "silence_logs": logging.CRITICAL}
+    options["worker_dashboard_address"] = "127.0.0.1:0"
     cluster: Any = LocalCluster
     with cluster(
         n_workers=WORKERS, threads_per_worker=1, processes=True, host="127.0.0.1", **options

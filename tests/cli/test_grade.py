@@ -154,3 +154,11 @@ def test_a_long_run_counts_up_to_the_goal():
     assert chosen.grade([*opening, "run fifo 100000000"], max_steps=grade.moves) == grade
     with pytest.raises(BadInput, match="over the limit"):
         chosen.grade([*opening, "run fifo 100000000"], max_steps=grade.moves - 1)
+
+
+def test_lines_after_a_liveness_goal_do_not_count():
+    blocked = task("the_only_witness", "search decided crashes=1 recoveries=0")
+    lines = ["ask c Begin", "deliver *", "crash c"]
+    grade = blocked.grade(lines)
+    assert not grade.wrong
+    assert blocked.grade([*lines, "recover c", "finish"]) == grade
