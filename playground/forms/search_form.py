@@ -29,6 +29,7 @@ KINDS: dict[str, Verb] = {
     "a way to a goal": "reach",
     "a way to a condition": "way",
     "a showpiece": "show",
+    "a bug, by fuzzing": "fuzz",
 }
 
 
@@ -57,6 +58,8 @@ def _names(session: Session, kind: str) -> list[str]:
     match kind:
         case "a violation":
             return [ANY, *(p.name for p in session.properties if p.kind != "eventually")]
+        case "a bug, by fuzzing":
+            return [ANY, *(p.name for p in session.properties)]
         case "a showpiece":
             return list(session.protocol.showpieces)
     return goals(session)

@@ -109,6 +109,7 @@ def _together(kind: str, links: Sequence[Link]) -> list[str]:
 
 def _searches(session: Session) -> Iterator[tuple[str, str]]:
     yield "search", "a run from here that breaks any property"
+    yield "fuzz", "random runs from here, with every fault that the model allows"
     for piece in session.protocol.showpieces.values():
         yield f"show {piece.name}", piece.about
     for p in session.properties:

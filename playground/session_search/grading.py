@@ -80,6 +80,8 @@ class Task:
         self._property = begun.protocol.property
         try:
             self.request = read(begun, self.challenge.goal)
+            if self.request.verb == "fuzz":
+                raise BadInput("fuzz is not a goal; use search, reach, way or show")
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
         self.limits = usual(begun, self.request) | self.request.given

@@ -25,6 +25,7 @@ from playground.search.result import Progress
 from playground.session.session import Session
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.find import valence as find_valence
+from playground.session_search.fuzz.screen import fuzz_report
 from playground.session_search.search_report import SearchReport, answer, troubled, valence
 from playground.session_search.search_request import pursue, read
 from playground.session_search.snapshot import SessionSnapshot as SessionSnapshot
@@ -80,6 +81,8 @@ class Searcher:
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
             aim = read(session, request.line)
+            if aim.verb == "fuzz":
+                return SearchUpdate("answer", fuzz_report(session, aim, asks, progress))
             told: SearchReport = answer(session, aim, pursue(session, aim, asks, progress))
         except FailingRun as trouble:
             return SearchUpdate("answer", troubled(trouble))

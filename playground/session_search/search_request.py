@@ -5,6 +5,7 @@
     reach chosen                the shortest way to a goal, if there is one left
     way p1.phase == done        the shortest way to a condition
     show duel                   a short way to what the protocol finds worth seeing
+    fuzz                        a safety or liveness bug, in random runs with every allowed fault
 
 Each may end with bounds: crashes=1 timers=any time=60.
 """
@@ -31,7 +32,7 @@ from playground.session_search.find import SearchOutcome, hunt, in_a_sentence, s
 from playground.session_search.search_options import HORIZON, SearchOptions
 from playground.text.errors import BadInput, unknown
 
-Verb = Literal["search", "reach", "way", "show"]
+Verb = Literal["search", "reach", "way", "show", "fuzz"]
 VERBS: tuple[Verb, ...] = get_args(Verb)
 
 Limits = Map[str, int | None]
@@ -50,11 +51,12 @@ BOUNDS = {
     "depth": "steps of a run, at most",
     "states": "at most",
     "time": "seconds, at most",
+    "seed": "the same one gives the same runs",
 }
 BUDGETS = tuple(BOUNDS)[:9]
 """These are of a run; the others of the search."""
 
-COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts")
+COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts", "seed")
 """These can't be any number."""
 
 SOON = 100_000
@@ -94,12 +96,14 @@ def read(session: Session, line: str) -> SearchRequest:
 def usual(session: Session, aim: SearchRequest) -> Limits:
     """The bounds that hold if none are given: one crash, if the model allows another one, and that
     whoever is down may come back.  A bound that makes no sense here is not among them."""
+    if aim.verb == "fuzz":
+        return Map({"time": SECONDS, "seed": 0})
     world = session.world
     model = world.rules.model
     others = len(world.rules.pids) - len(counted(world))
     left = max(0, model.crashes + others - len(world.down))
     crashes = min(1, left)
-    found: dict[str, int | None] = dict.fromkeys(BOUNDS)
+    found: dict[str, int | None] = {name: None for name in BOUNDS if name != "seed"}
     found |= {"crashes": crashes, "drops": 0, "copies": 0, "time": SECONDS}
     found |= {"recoveries": crashes + len(world.down) if model.recovery else 0}
     found |= {"timers": 1 if aim.verb == "search" else None}
@@ -282,7 +286,7 @@ def _check(session: Session, aim: SearchRequest) -> None:
 
 def _check_what(session: Session, aim: SearchRequest) -> None:
     match aim.verb:
-        case "search":
+        case "search" | "fuzz":
             for name in aim.what.split():
                 session.protocol.property(name)
         case "reach":

@@ -229,10 +229,11 @@ class Adversary:
         timers = [fire for pid in side for fire in run.timers(pid)]
         self.random.shuffle(timers)
         fire = next(filter(run.changes_node, timers), None)
+        fire = fire or next((t for t in timers if run.reaction(t.pid, t).sent), None)
         if fire is None or run.model.timing != "async":
             self.timeout(side)
             return
-        everywhere = self.random.random() < (0.6 if self.limits.byzantine else 0.1)
+        everywhere = self.random.random() < (0.8 if self.limits.byzantine else 0.1)
         for each in [t for t in timers if t.timer == fire.timer] if everywhere else [fire]:
             self.event(each)
 

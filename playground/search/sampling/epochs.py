@@ -6,7 +6,11 @@ leaves some unfinished.  Faults at random rarely let a leader get that far.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from playground.core import Ask, Deliver, Fire
 from playground.protocol import Pid
+from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.strategies import BURST, Strategy
 
 HOPS = 10
@@ -17,14 +21,15 @@ def epoch(strategy: Strategy) -> None:
     """Connect a quorum, provoke a change of leader, and submit requests."""
     adversary, random = strategy.adversary, strategy.random
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0)
+    previous = strategy.side
     side = strategy.side = _quorum(strategy)
     if random.random() < strategy.crashes / 2:
         adversary.crash(side)
-    if random.random() < 0.75:
-        _elect(strategy)
-    for _ in range(random.choice((0, 1, 1, 1, 2))):
+    if random.random() < 0.8:
+        _elect(strategy, [pid for pid in side if pid not in previous])
+    for _ in range(random.choice((0, 0, 1, 1, 1, 2))):
         adversary.ask(side, candidates=2 * len(side))
-        if not _exchange(strategy, interrupt=0.45):
+        if not _exchange(strategy, interrupt=strategy.unfinished):
             break
     if random.random() < 0.3:
         random.choice((adversary.timeout, adversary.deliver_delayed, adversary.deliver_stale))(side)
@@ -38,40 +43,64 @@ def _quorum(strategy: Strategy) -> list[Pid]:
     tolerated = min(run.model.crashes + limits.byzantine, (len(limits.counted) - 1) // 2)
     count = min(max(tolerated, 1), len(honest) - 1) if honest and random.random() < 0.85 else 0
     isolated = random.sample(honest, count)
+    latest = _last_active(run)  # it may be the only one that knows something
+    if isolated and latest and latest in honest and random.random() < 0.5:
+        isolated[0] = latest
     return [pid for pid in run.pids if pid not in isolated]
 
 
-def _elect(strategy: Strategy) -> None:
+def _last_active(run: Run) -> Pid | None:
+    events = (a for a in reversed(run.log) if isinstance(a, Deliver | Fire | Ask))
+    return next(map(node_of, events), None)
+
+
+def _elect(strategy: Strategy, returning: list[Pid]) -> None:
+    """Prefer a candidate that was isolated until now, as its state is out of date."""
     adversary, run, random, side = strategy.adversary, strategy.run, strategy.random, strategy.side
-    if adversary.limits.takers:
-        adversary.oracle(side)
+    limits = adversary.limits
+    candidates = returning if returning and random.random() < 0.6 else side
     if run.model.timing != "async":
+        if limits.takers:
+            adversary.oracle(side)
         for _ in range(random.choice((1, 3, 8))):
             adversary.timeout(side)
             _exchange(strategy, interrupt=0.1)
         return
-    if not adversary.limits.takers:
-        if clients := [pid for pid in side if pid not in adversary.limits.counted]:
-            adversary.timeout(clients)  # a retransmitted request starts the servers' timers
-            _exchange(strategy, interrupt=0.2)
-        adversary.suspect(side)
+    if limits.byzantine:  # no replica starts a view change alone, or without a pending request
+        candidates, clients = side, [pid for pid in side if pid not in limits.counted]
+        if random.random() < 0.5:
+            adversary.ask(clients)
+            adversary.fresh.clear()
+        adversary.timeout(clients)
+        _exchange(strategy, interrupt=0.5, hops=(1,))
+    if limits.takers:
+        adversary.oracle(side)
+    else:
+        adversary.suspect(candidates if any(map(run.timers, candidates)) else side)
     candidates = sorted({envelope.src for envelope in adversary.fresh})
-    mark = len(run.changes)
-    finished = _exchange(strategy, interrupt=0.3)
-    if finished and all(run.pids[change[0]] in candidates for change in run.changes[mark:]):
-        adversary.suspect(candidates)  # rejected, so it tries again with a higher term
-        _exchange(strategy, interrupt=0.3)
+    for _ in range(3):
+        mark = len(run.changes)
+        finished = _exchange(strategy, interrupt=strategy.hold)
+        changed = {run.pids[change[0]] for change in run.changes[mark:]}
+        if not (finished and candidates and changed.issubset(candidates)):
+            return
+        adversary.suspect(candidates)  # it was rejected, and tries again with a higher term
 
 
-def _exchange(strategy: Strategy, interrupt: float) -> bool:
+def _exchange(strategy: Strategy, interrupt: float, hops: Sequence[int] = ()) -> bool:
     """Deliver within the quorum, hop by hop.  Return False if it was interrupted."""
     adversary, random = strategy.adversary, strategy.random
-    last = random.choice((0, 0, 1, 2, 2, 3, 4)) if random.random() < interrupt else HOPS
+    hops = hops or (
+        (0, 1, 2, 2, 3, 3, 5) if adversary.limits.byzantine else (0, 0, 0, 1, 2, 2, 3, 4)
+    )
+    last = random.choice(hops) if random.random() < interrupt else HOPS
     for hop in range(last + 1):
         for _ in range(3):
             strategy.lie()
         receivers = (
-            strategy.side if hop < last else random.sample(strategy.side, random.randrange(2))
+            strategy.side
+            if hop < last
+            else random.sample(strategy.side, min(random.randrange(2 + hop), 1))
         )
         arriving = [envelope for envelope in adversary.fresh if envelope.dst in receivers]
         adversary.fresh = []

@@ -21,9 +21,17 @@ BURST = 80
 class Strategy:
     """The parameters of one run, and three ways to continue it.
 
-    side   the nodes that the current partition leaves connected
-    stale  the probability that a delayed message arrives in place of a new one
-    lies   forgeries before each delivery, on average
+    side        the nodes that the current partition leaves connected
+    lies        forgeries before each delivery, on average
+    crashes     the weight of crashes among the moves
+
+    The others are probabilities:
+
+    stale       that an old message arrives in place of a new one
+    hold        that a kind of message is held back, or an election is interrupted
+    delay       that a single message is held back
+    unfinished  that a request is interrupted
+    calm        that the next step is a delivery
     """
 
     def __init__(self, adversary: Adversary) -> None:
@@ -36,6 +44,7 @@ class Strategy:
         self.lies = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
         self.delay = choice((0, 0.1, 0.3, 0.5))
         self.crashes = choice((0, 0, 0.3, 1.2))
+        self.unfinished = choice((0.3, 0.6, 0.9))
         self.calm = choice((0.5, 0.75, 0.9))
         weights: dict[Move, float] = {
             adversary.timeout: choice((0.3, 0.3, 2)),

@@ -7,4 +7,5 @@ liveness  runs the live schedule after the faults, and proves dead ends
 batches   runs batches here, on other cores or on a cluster
 campaign  `fuzz()`
 result    what it returns, as text and as JSON
+screen    the same for the search form
 """

@@ -120,7 +120,9 @@ def _violation(session: Session, name: str, actions: tuple[Action, ...], minimal
 def _stall(session: Session, stall: Stall, minimal: bool) -> Finding | None:
     steps = follow(session, stall.faulty)
     trace, sentences = lines(session, steps), told(session, steps)
-    live = live_run(session, stall)
+    # The retries have ruled out a lost request; a counterexample reads better without them.
+    retried = live_run(scratch(session), stall)
+    live = retried and live_run(session, stall._replace(requests=stall.requests[:1]))
     if live is None:
         return None
     goal, world = stall.goal, session.world

@@ -112,6 +112,8 @@ class Searching(Part):
         if search is not None:
             seen = search.progress
             far = f": nothing in {seen.states:,} states, to depth {seen.depth}" if seen else ""
+            if seen and search.aim.verb == "fuzz":
+                far = f" after {seen.states:,} steps"
             self._tell_log(f"stopped{far}")
             self.play.notice(f"The search is stopped{far}.", wrong=False)
         self.play.show_title()
@@ -127,6 +129,8 @@ class Searching(Part):
         seen = self._search.progress
         if brief:
             return f"⌕ {seen.states:,}" if seen else "⌕ …"
+        if seen and self._search.aim.verb == "fuzz":
+            return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
         return f"⌕ {search_report.underway(seen) if seen else 'begins'} · esc stops"
 
     def moment(self) -> job.SessionSnapshot:
