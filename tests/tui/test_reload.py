@@ -106,7 +106,8 @@ async def test_after_a_syntax_error_the_old_code_keeps_running(source):
     async with playing(str(source)) as d:
         edit(source, "class Wonder(Input):", "\n\n'''\nclass Wonder(")
         await d.press("E")
-        assert "edited.py:34:1: this is not valid Python" in d.text()
+        number = source.read_text().splitlines().index("'''") + 1
+        assert f"edited.py:{number}:1: this is not valid Python" in d.text()
         await d.press("escape", "enter", "f", "escape", "enter")
         assert d.session.world.nodes["c1"].answer == "hello c1"
 

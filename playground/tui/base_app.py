@@ -1,0 +1,131 @@
+"""The app apart from its screens: keys, themes, warnings, the clipboard and crash reports."""
+
+from __future__ import annotations
+
+import gc
+import os
+import subprocess
+import traceback
+import warnings
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime
+from functools import partial
+from importlib import import_module
+from pathlib import Path
+from typing import Any
+
+from platformdirs import user_log_path
+from textual.app import App, SystemCommand
+from textual.screen import Screen
+
+from playground.catalog.config import Config
+from playground.text.styled_text import visible
+from playground.tui.keys.actions import REMAPPED
+from playground.tui.keys.keymap import keymap
+from playground.tui.killed import when_killed
+from playground.tui.lazy import load
+from playground.tui.notices import Notices
+from playground.tui.themes import themes, wanted
+from playground.tui.typed_ahead import TypedAhead
+
+YOUNG = 20_000
+"""So many new objects are made before the garbage collector looks through them.  By default it does
+so several times at each key."""
+
+SETTLING, BREATH = 0.5, 0.02
+"""Seconds after which the rest is loaded, and that keys have between two modules."""
+
+
+class BaseApp(TypedAhead, Notices):
+    def __init__(self, config: Config | None) -> None:
+        super().__init__()
+        self.config = config or Config()
+        REMAPPED.clear()
+        REMAPPED.update(keymap(self.config))
+        self.set_keymap(REMAPPED)
+        self.crash: Path | None = None
+        for theme in themes():
+            self.register_theme(theme)
+        liked = wanted(self.config, sorted(self.available_themes))
+        asked = os.environ.get("TEXTUAL_THEME", "")
+        self._begin_in(asked if asked in self.available_themes else liked)
+
+    def _begin_in(self, theme: str) -> None:
+        """Setting `theme` would parse all style sheets twice."""
+        self.set_reactive(App.theme, theme)
+        self.stylesheet.set_variables(self.get_css_variables())
+        dark = self.current_theme.dark
+        classes = {f"-theme-{theme}": True, "-dark-mode": dark, "-light-mode": not dark}
+        self.update_classes(classes, update=False)
+        self._refresh_truecolor_filter(self.ansi_theme)
+
+    def on_mount(self) -> None:
+        when_killed(self.exit)  # the terminal is given back
+        self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
+        gc.set_threshold(YOUNG)
+        self.set_timer(SETTLING, partial(self._settle, load()))
+
+    def on_unmount(self) -> None:
+        warnings.showwarning = self._print_warning
+
+    def _show_warning(
+        self, message: Warning | str, category: type[Warning], *_: Any, **__: Any
+    ) -> None:
+        """What is wrong with a protocol; warnings of other kinds are for those who write Python."""
+        if category is UserWarning:
+            self.notify(visible(str(message)), severity="warning", markup=False)
+
+    def _settle(self, rest: Iterator[None]) -> None:
+        """Load the rest, between keys; what is there then stays, so the garbage collector need not
+        walk over it again and again."""
+        for _ in rest:
+            self.set_timer(BREATH, partial(self._settle, rest))
+            return
+        gc.enable()
+        gc.collect()
+        gc.freeze()
+
+    def copy_to_clipboard(self, text: str) -> None:
+        """By the terminal (OSC 52), and by pyperclip if it is there, as not all terminals can.
+        By default tmux keeps from the terminal what programs say to it, so tmux is asked itself."""
+        super().copy_to_clipboard(text)
+        if self.is_headless:
+            return
+        if "TMUX" in os.environ:
+            with suppress(OSError, subprocess.TimeoutExpired):
+                command = ["tmux", "load-buffer", "-w", "-"]
+                subprocess.run(command, input=text.encode(), capture_output=True, timeout=1)
+        with suppress(Exception):
+            import_module("pyperclip").copy(text)
+
+    async def action_quit(self) -> None:
+        self.exit(0)
+
+    def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
+        """What the registry has no action for: of Textual's own the theme and a picture."""
+        kept = ("Theme", "Screenshot")
+        return (c for c in super().get_system_commands(screen) if c.title in kept)
+
+    @property
+    def broken(self) -> bool:
+        """Did an exception end it?"""
+        return self._exception is not None
+
+    def _fatal_error(self) -> None:
+        """In place of a wall of locals: everything goes to a file, and a line to the terminal."""
+        if self.crash is None and self._exception is not None:
+            self.crash = report(self._exception)
+        self._close_messages_no_wait()
+
+
+def report(error: BaseException) -> Path | None:
+    """Writes down an exception; None if that is not possible."""
+    folder = user_log_path("playground", appauthor=False)
+    path = folder / f"crash-{datetime.now():%Y%m%d-%H%M%S}.txt"
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        path.write_text("".join(traceback.format_exception(error)), encoding="utf-8")
+    except OSError:
+        return None
+    return path
