@@ -110,9 +110,11 @@ def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Lis
     return _listing(map(show or _entry, every[:MAX_ITEMS]), len(every), keep_end=False)
 
 
-def as_pairs(entries: Mapping[Any, T], show: Callable[[T], str] | None = None) -> Listing:
+def as_pairs(
+    entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
+) -> Listing:
     """A map whose first entries stay visible: "x:A y:B +2".  `show` formats one value."""
-    return as_list(entries, lambda key: f"{_entry(key)}:{(show or _entry)(entries[key])}")
+    return as_list(entries, lambda key: f"{_entry(key)}{sign}{(show or _entry)(entries[key])}")
 
 
 def _entry(value: Any) -> str:

@@ -56,7 +56,7 @@ class Put(Write):
     key: Key
 
 
-label_as(Put, "{key}:{value}")
+label_as(Put, "{key}={value}")
 
 
 class Get(Read):

@@ -7,7 +7,7 @@ import re
 from playground.protocol.labels import SEPARATOR, Listing
 from playground.text.styled_text import Line, between, length, plain, visible, width
 
-_WORD = re.compile(r"(?:\([^()]*\)|\{[^{}]*\}|[^\s,])+")
+_WORD = re.compile(r"(?:\([^()\s]*\)|\{[^{}\s]*\}|[^\s,])+")
 """Text up to a space or comma.  A tuple such as the ballot (1,p2) counts as one word."""
 
 

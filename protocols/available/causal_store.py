@@ -237,9 +237,9 @@ class Replica(Role):
 
     def __pane__(self) -> Pane:
         return Pane(
-            store=as_pairs(self.store, lambda entry: describe(entry[0])),
+            store=as_pairs(self.store, lambda entry: describe(entry[0]), "="),
             vt=tuple(self.vt.get(pid, 0) for pid in self.all),
-            held=as_list(self.held, lambda update: f"{update.key}:{describe(update.value)}"),
+            held=as_list(self.held, lambda update: f"{update.key}={describe(update.value)}"),
             waiting=as_list(self.waiting),
         )
 
@@ -247,10 +247,10 @@ class Replica(Role):
 def _operation(request: Request) -> str:
     if request.value is None:
         return f"get {request.key}"
-    return f"put {request.key}:{describe(request.value)}"
+    return f"put {request.key}={describe(request.value)}"
 
 
-label_as(Update, "{key}:{value} · vt {vt}")
+label_as(Update, "{key}={value} · vt {vt}")
 label_as(Sync, "vt {vt}")
 label_as(Request, lambda m: f"#{m.number} {_operation(m)} · seen {as_pairs(m.seen)}")
 label_as(Reply, "#{number} {value} · seen {seen}")

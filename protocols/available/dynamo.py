@@ -348,10 +348,12 @@ class Node(Role):
             quorum = f"R {tally(task.answers, self.R)}"
         elif task is not None:
             quorum = f"W {tally({task.places[pid] for pid in task.answers}, self.W)}"
-        hints = (f"{as_pairs(kept, _values)} for {pid}" for pid, kept in self.hints.items() if kept)
+        hints = (
+            f"{as_pairs(kept, _values, '=')} for {pid}" for pid, kept in self.hints.items() if kept
+        )
         return Pane(
             "coordinator" if task and not self.is_done(task) else "",
-            store=as_pairs(self.store, _values),
+            store=as_pairs(self.store, _values, "="),
             hints=as_list(hints),
             request=task and _operation(task.request),
             quorum=quorum,
@@ -365,24 +367,24 @@ def _values(versions: frozenset[Version]) -> str:
 def _operation(request: PutKey | GetKey) -> str:
     if isinstance(request, GetKey):
         return f"get {request.key}"
-    return f"put {request.key}:{describe(request.version.value)}"
+    return f"put {request.key}={describe(request.version.value)}"
 
 
 label_as(Version, lambda v: f"{describe(v.value)} [{as_pairs(v.clock)}]")
 label_as(Siblings, lambda siblings: " | ".join(map(describe, siblings.values)))
 label_as(Task, lambda task: f"{_operation(task.request)} · replies {as_list(task.answers)}")
-label_as(PutKey, "{key}:{version}")
+label_as(PutKey, "{key}={version}")
 label_as(GetKey, "{key}")
 label_as(Answer, lambda m: f"#{m.op[1]} {_values(m.versions) if m.versions else 'ok'}")
-label_as(Replicate, "{key}:{version} · for {owner}")
+label_as(Replicate, "{key}={version} · for {owner}")
 label_as(Stored, "{op[0]} #{op[1]} · for {owner}")
 label_as(Fetch, "{key} · {op[0]} #{op[1]}")
 label_as(Fetched, lambda m: f"{as_list(m.versions)} · {m.op[0]} #{m.op[1]}")
-label_as(Repair, lambda m: f"{m.key}:{as_list(m.versions)}")
-label_as(HandOff, lambda m: f"{m.key}:{as_list(m.versions)}")
-label_as(Taken, lambda m: f"{m.key}:{as_list(m.versions)}")
+label_as(Repair, lambda m: f"{m.key}={as_list(m.versions)}")
+label_as(HandOff, lambda m: f"{m.key}={as_list(m.versions)}")
+label_as(Taken, lambda m: f"{m.key}={as_list(m.versions)}")
 label_as(Compare, "range {part} · {hash}")
-label_as(Exchange, lambda m: f"range {describe(m.part)} · {as_pairs(m.keys, _values)}")
+label_as(Exchange, lambda m: f"range {describe(m.part)} · {as_pairs(m.keys, _values, '=')}")
 
 
 def setup(

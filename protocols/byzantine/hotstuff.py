@@ -292,15 +292,12 @@ class Replica(Orderer):
     def __pane__(self) -> Pane:
         phases = [vote.body.phase for vote in self.votes]
         phase = max(phases, key=PHASES.index, default=None)
-        pane = (
-            super()
-            .__pane__()
-            .plus(
-                log=as_log(m.body for m in self.chain),
-                highQC=_qc_label(self.prepared),
-                locked=_qc_label(self.lock),
-                votes=phase and f"{tally(phases.count(phase), self.quorum())} {phase}",
-            )
+        pane = super().__pane__()
+        pane = pane.plus(
+            log=as_log(m.body for m in self.chain),
+            highQC=_qc_label(self.prepared),
+            locked=_qc_label(self.lock),
+            votes=phase and f"{tally(phases.count(phase), self.quorum())} {phase}",
         )
         return pane.only("log", "highQC", "locked", "votes", "waiting")
 

@@ -23,7 +23,7 @@ from dataclasses import replace
 
 from playground.protocol import Instant, Message, Model, Nodes, Pid, Record, Signed, System, upon
 from playground.protocol.display import Pane, as_log, describe, label_as, tally
-from playground.protocol.pictures import Cell, Mark, Table, grid, of_nodes, picture
+from playground.protocol.pictures import Table, of_nodes, picture
 from playground.protocol.services import Kind
 from protocols.byzantine import hotstuff, pbft
 from protocols.byzantine.hotstuff import Client, Executed, Orderer
@@ -151,16 +151,15 @@ class Replica(Orderer):
     def __pane__(self) -> Pane:
         chains = [vote.body.chain for vote in self.votes]
         best = max(chains, key=lambda chain: (view(chain), chains.count(chain)), default=None)
-        pane = (
-            super()
-            .__pane__()
-            .plus(
-                log=as_log(block.m.body for block in self.chain if block.m),
-                highQC=_tip(certified(self.high)),
-                locked=_tip(self.lock),
-                votes=best and f"{tally(chains.count(best), self.quorum())} for {_tip(best)}",
-            )
+        pane = super().__pane__()
+        pane = pane.plus(
+            log=as_log(block.m.body for block in self.chain if block.m),
+            highQC=_tip(certified(self.high)),
+            locked=_tip(self.lock),
+            votes=best and f"{tally(chains.count(best), self.quorum())} for {_tip(best)}",
         )
+        if not pane.leads and self.proposed == self.v - 1 > 0:  # proposing ends a leader's view
+            pane.status = f"proposed B{self.proposed} · view {self.v}"
         return pane.only("log", "highQC", "locked", "votes", "waiting")
 
 
@@ -215,28 +214,26 @@ answered = pbft.answered
 
 @picture()
 def chain_of_blocks(system: System) -> Table:
-    """The chain of each replica, one block per view.  A block is voted for, certified (QC), locked
-    and then executed (✓).  It points to the block before it, or names its parent after a gap."""
+    """The newest blocks of each replica's chain, numbered by view.  A block is voted for, then
+    certified (QC), locked and executed (✓).  The note lists the blocks that carry a request."""
     replicas = system.all(Replica)
-    cells: dict[tuple[str, str], Cell] = {}
-    payloads: dict[View, set[str]] = {}
+    rows, blocks = [], set[Block]()
     for r in replicas:
-        stages: list[tuple[Chain, str, Mark]] = [
-            (r.voted, "voted", "dim"),
-            (certified(r.high), "QC", ""),
-            (r.lock, "locked", "strong"),
-            (r.chain, "✓", "good"),
-        ]
-        for chain, stage, mark in stages:  # later stages overwrite earlier ones
-            for parent, block in zip((Block(0, None), *chain), chain, strict=False):
-                link = "←" if parent.v == block.v - 1 else f"B{parent.v} ←"
-                cells[r.pid, str(block.v)] = Cell(f"{link} B{block.v} {stage}", mark)
-                payloads.setdefault(block.v, set()).add(_payload(block))
-    for v, known in payloads.items():
-        cells["request", str(v)] = Cell(" | ".join(sorted(known)), "bad" if len(known) > 1 else "")
-    views = map(str, sorted(payloads) or [1])
-    table = grid("view", ["request", *(r.pid for r in replicas)], views, cells)
+        chain = max(r.voted, certified(r.high), key=view)
+        heights = range(len(chain) + 1)[-4:]  # as deep as the pipeline
+        rows.append([r.pid, " ← ".join(_staged(r, chain[:height]) for height in heights)])
+        blocks.update(block for block in chain[-4:] if block.m)
+    requests = sorted((block.v, _payload(block)) for block in blocks)
+    table = Table(["", "chain"], rows, ", ".join(f"B{v} {payload}" for v, payload in requests))
     return of_nodes(system, table, [r.pid for r in replicas if r.leader(r.v) == r.pid])
+
+
+def _staged(replica: Replica, chain: Chain) -> str:
+    """The last block of a chain, and how far it has come at this replica."""
+    if chain == replica.chain[: len(chain)]:
+        return f"{_tip(chain)} ✓"
+    stages = {certified(replica.high): " QC", replica.lock: " lock"}
+    return _tip(chain) + stages.get(chain, "")
 
 
 order = hotstuff.order

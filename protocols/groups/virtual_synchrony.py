@@ -145,13 +145,10 @@ class Process(Member):
 
     def __pane__(self) -> Pane:
         causal = sorted(self.have, key=lambda mc: (mc.vid, sum(mc.after.values()), mc.sender))
-        pane = (
-            super()
-            .__pane__()
-            .plus(
-                delivered=as_log(mc.m for mc in causal),
-                held=as_list([*self.waiting, *(mc.m for mc in self.early)]),
-            )
+        pane = super().__pane__()
+        pane = pane.plus(
+            delivered=as_log(mc.m for mc in causal),
+            held=as_list([*self.waiting, *(mc.m for mc in self.early)]),
         )
         return pane.only("view", "delivered", "held", "suspects", "change")
 

@@ -125,15 +125,12 @@ class Writer(Client):
             self.output(Written(self.value))
 
     def __pane__(self) -> Pane:
-        return (
-            super()
-            .__pane__()
-            .plus(
-                write_votes=tally(self.count_votes(self.acks), self.w)
-                if self.phase == "storing"
-                else "",
-                value=self.value,
-            )
+        pane = super().__pane__()
+        return pane.plus(
+            write_votes=tally(self.count_votes(self.acks), self.w)
+            if self.phase == "storing"
+            else "",
+            value=self.value,
         )
 
 

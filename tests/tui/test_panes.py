@@ -99,8 +99,8 @@ async def test_all_votes_of_a_general_are_in_sight(size: tuple[int, int]) -> Non
         for _ in range(11):
             await d.press("space")
         await d.press("1")
-        for vote in ("{(c,):RETREAT,", "(c,l1):ATTACK,", "(c,l2):ATTACK}"):
-            assert vote in d.text()
+        for vote in ("RETREAT +c ", "ATTACK +l1 l2"):
+            assert re.search(vote, d.text())
         if size[0] == 120:
             after = d.play.query_one(Nodes).size.height
             assert before == after

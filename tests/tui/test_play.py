@@ -59,7 +59,7 @@ async def test_enter_delivers_the_highlighted_message_and_the_next_is_highlighte
         await d.press("down", "enter")
         assert d.log()[-1] == "deliver m8"
         assert d.highlighted == "m9"
-        assert "accepted ((1,p1),A)" in d.text()
+        assert "accepted (1,p1) A" in d.text()
 
 
 @on_screen

@@ -107,9 +107,9 @@ async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
 
 def test_without_room_a_flag_is_its_sign_and_a_count_stays() -> None:
     row = QueueRow(1, "m7'", "p1", "a1", "2a", "Accept (1,p1) A", 3, ("copy of m7", "held"), "")
-    wide, narrow = (plain(queue_line(row, (5, 9), n, alike=12)) for n in (70, 48))
+    wide, narrow = (plain(queue_line(row, (5, 9), n, alike=12)) for n in (70, 50))
     assert wide.endswith(" ‶ copy of m7 ‖ held ×12")
-    assert "Accept (1," in narrow and narrow.endswith(" ‶ m7 ‖ held ×12")
+    assert "Accept (1,p1) A" in narrow and narrow.endswith(" ‶ m7 ‖ held ×12")
 
 
 @on_screen

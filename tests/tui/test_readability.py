@@ -56,10 +56,10 @@ async def test_a_full_link_leaves_room_for_the_message_and_a_long_reason_is_whol
 
 
 @on_screen
-async def test_empty_variables_make_room_for_new_signatures() -> None:
+async def test_a_pane_counts_signatures_towards_a_quorum() -> None:
     async with playing("byzantine/pbft_equivocate", (200, 60), until=2) as d:
         panes = d.play.query_one(Nodes).panes
-        assert "signed r2" in "".join(plain(panes[-1].line(y)) for y in range(panes[-1].count()))
+        assert "prepares 1/2" in "".join(plain(panes[-1].line(y)) for y in range(panes[-1].count()))
 
 
 @on_screen
@@ -74,7 +74,7 @@ async def test_a_long_log_shows_its_end_and_says_that_there_is_more() -> None:
 async def test_a_lecture_has_the_picture_in_the_place_of_crowded_panes() -> None:
     async with playing(PBFT, PROJECTOR, until=3) as d:
         await d.press("L")
-        assert "write_B.c1.1 ✓" in d.text() and "r0 ✖ down" in d.text()
+        assert "write B by c1 ✓" in d.text() and "r0 ✖ down" in d.text()
         assert "r1 replica" not in d.text()
 
 

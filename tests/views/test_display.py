@@ -153,9 +153,8 @@ def test_a_pane_fills_its_size_exactly_whatever_the_values():
 
 def test_chained_hotstuff_draws_the_stage_of_each_block():
     run = session("hotstuff_chained", "ask c1 Call f=write value=A", "run live 60")
-    requests, r0, *_ = run.protocol.pictures[0].draw(run.world).rows
-    assert text_of(requests[1]) == "write A"
-    assert [*map(text_of, r0[1:5])] == ["← B1 ✓", "← B2 locked", "← B3 QC", "← B4 voted"]
+    table = run.protocol.pictures[0].draw(run.world)
+    assert table.rows[0] == ["r0", "B1 ✓ ← B2 lock ← B3 QC ← B4"] and table.note == "B1 write A"
 
 
 @pytest.mark.parametrize("name", ["replication/raft", "available/dynamo"])

@@ -103,5 +103,4 @@ def test_other_clients_may_be_interchanged() -> None:
 def test_a_pane_shows_what_a_client_is_still_to_be_asked() -> None:
     run = played(PLACE, PROGRAM)
     start, now = run.history.at(0), run.state
-    assert ("then", "Read") in [(row.name, row.now) for row in node_view("c1", start, now).rows]
-    assert all(row.name != "then" for row in node_view("c2", start, now).rows)
+    assert [node_view(pid, start, now).queued for pid in ("c1", "c2")] == ["Read", ""]

@@ -25,7 +25,7 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import StoryPane
 from playground.values import replace
 from playground.views.moments import branches, changed
-from playground.views.node_rows import VariableRow
+from playground.views.node_rows import VariableRow, pane_error
 from playground.views.tree import branches_of, summary
 from playground.views.view import assumptions, judged, node_view, property_rows
 
@@ -33,6 +33,9 @@ SIGNS = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
     ("■", "a field on disk: it survives a crash"),
     ("▸ ←", "a field that has just changed, and what it was"),
+    ("+6", "entries that do not fit; enter on the node shows them"),
+    ("2/3", "votes received, and votes needed for a quorum"),
+    ("▰▰▱", "the time left on a timer in a live run"),
     ("+{ } -{ }", "what has just come to a long collection, and what has gone"),
     ("◷ +2", "a timer, and what the node's clock will show when it goes off; two more are set"),
     ("★", "what the node decided; in the diagram, any output; in the cluster view, a leader"),
@@ -222,6 +225,8 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     )
     state = "up" if view.up else "down"
     items = [Item(line((f"{view.role}, {state}", "strong")))]
+    if error := pane_error(session.world, pid):
+        items.append(Item(line((error, "warn"))))
     names = max((width(row.name) for row in (*view.fields, *view.constants)), default=0)
     for row in view.fields:
         items += _variable(row, new.get(row.name), old.get(row.name), names)
