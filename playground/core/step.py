@@ -249,6 +249,20 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     if pid in world.fuses:
         return _burn(world, pid, event, call)
     clock = world.time.local(pid) if world.time else None
+    node_steps = _handled(before, event, call, clock)
+    return _apply(world, pid, node_steps[-1].after, node_steps)
+
+
+def delivery_steps(node: Role, envelope: Envelope) -> list[NodeStep]:
+    """Run the handlers for a message at a node without a clock, and apply none of the effects."""
+    call = call_for(node, envelope.message, envelope.src, path=envelope.path)
+    return [] if call is None else _handled(node, envelope.message, call, None)
+
+
+def _handled(
+    before: Role, event: Event | None, call: LayerCall, clock: Instant | None
+) -> list[NodeStep]:
+    pid = before.pid
     last = _called(before, event, call, clock)
     node_steps = [last]
     local = _local(pid, last.effects)
@@ -261,7 +275,7 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         last = _called(last.after, message, own, clock)
         node_steps.append(last)
         local += _local(pid, last.effects)
-    return _apply(world, pid, last.after, node_steps)
+    return node_steps
 
 
 def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:

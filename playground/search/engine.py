@@ -52,7 +52,8 @@ def run(
     start = narrowed(start, properties)
     refuse_nonsense(start, faults, bounds, copies)
     behaviour = Behaviour(start)
-    widths = Widths()
+    # An overflow restarts the search.  Spare bits cost an integer little, but an array whole words.
+    widths = Widths() if fast else Widths().wider("body").wider("ghost")
     clock = time.monotonic()
     engine, unfit = (_on_arrays() if fast else Search), ""
     prover = Prover(properties)

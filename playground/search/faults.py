@@ -8,6 +8,9 @@ from playground.core import Action, Envelope
 from playground.core.crash_bounds import Crashes
 from playground.protocol import Instant
 
+EVERY_POINT = 99
+"""As `Faults.crash_points`: all of them, however many effects a step has."""
+
 
 @dataclass(frozen=True)
 class Faults:
@@ -15,7 +18,8 @@ class Faults:
 
     crashes       how many nodes may crash, or how many of each role
     timers        how many times any timer may fire (None: as often as it likes)
-    crash_points  crash also after the first 0, 1, ... effects of a step, up to this many
+    crash_points  crash also after the first 0, 1, ... effects of a step, up to this many; if it is
+                  not set, `search` tries all
     extra         actions that may be taken once each, at any time (asks, forgeries)
     forgeries     how many of `forgeable` may be forged, each as often as that allows (None: any)
     drifts        in timed worlds, how often a clock may go at another rate: the fastest or slowest
@@ -29,10 +33,16 @@ class Faults:
     crashes: Crashes = 0
     recoveries: int = 0
     timers: int | None = None
-    crash_points: int = 0
+    crash_points: int | None = None
     extra: tuple[Action, ...] = ()
     forgeries: int | None = 0
     forgeable: tuple[Envelope, ...] = ()
     drifts: int = 0
     until: Instant | None = None
     grain: Instant | None = None
+
+    def points(self, effects: int) -> range:
+        """Return the crash points allowed in a step with this many effects."""
+        if self.crash_points == EVERY_POINT:
+            return range(effects + 1)
+        return range(min(effects + 1, self.crash_points or 0))

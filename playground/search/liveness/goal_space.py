@@ -22,7 +22,7 @@ Standing = tuple[bool, tuple[Pid | None, ...]]
 """Whether a node is up, and whom its detectors follow: all that an oracle looks at."""
 
 
-class Prospects(Space):
+class GoalSpace(Space):
     """What may happen, and what may still happen when nothing goes wrong any more.
 
     A goal can need what safety never misses: so nothing that arrives is left out, and what is on
@@ -118,11 +118,9 @@ class Prospects(Space):
     def _harmless_to(self, i: int) -> Callable[[int], Steps]:
         return lambda bits: self._compiled(_only_harmless(self.local_moves(i, bits)))
 
-    def _lost_and_copied(
-        self, i: int, bits: int, number: int, arriving: list[Envelope]
-    ) -> Iterator[Move]:
-        yield from super()._lost_and_copied(i, bits, number, arriving)
-        if self.behaviour.bodies[i][number].down and self._left(bits, "recoveries"):
+    def _lost_and_copied(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
+        yield from super()._lost_and_copied(i, bits, arriving)
+        if self.body(i, bits).down and self._left(bits, "recoveries"):
             for e in arriving:
                 yield Move((Drop(e),), self.network.take(e, bits))
 

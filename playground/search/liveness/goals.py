@@ -13,8 +13,8 @@ from playground.core.crash_bounds import total
 from playground.protocol import Clash, Property
 from playground.search.exhaustive.breadth_first import Search
 from playground.search.faults import Faults
-from playground.search.liveness.goal_space import Prospects
-from playground.search.liveness.initial_states import Beginning, begun
+from playground.search.liveness.goal_space import GoalSpace
+from playground.search.liveness.initial_states import InitialState, begun
 from playground.search.liveness.livelock import LONG, livelock
 from playground.search.liveness.rank_shifts import Shifts
 from playground.search.packed.behaviour import Behaviour
@@ -103,13 +103,13 @@ def _searched(
     progress: Callable[[Progress], None], clock: float, most_down: int,
 ) -> Result:  # fmt: skip
     """With so many nodes down at the same time, at most."""
-    beginnings = list(begun(behaviour.start, faults))
-    behaviour.note(beginnings[0].node_steps)
+    initial = list(begun(behaviour.start, faults))
+    behaviour.note(initial[0].node_steps)
     widths = Widths()
     while True:
         try:
-            space = Prospects(behaviour, replace(faults, extra=()), copies, widths, most_down)
-            return _Search(space, goal, beginnings, bounds, progress, clock).run()
+            space = GoalSpace(behaviour, replace(faults, extra=()), copies, widths, most_down)
+            return _Search(space, goal, initial, bounds, progress, clock).run()
         except Overflow as overflow:
             widths = widths.wider(str(overflow))
 
@@ -117,25 +117,25 @@ def _searched(
 class _Search(Search):
     """Every world up to the goal, and then which of them lead there."""
 
-    space: Prospects
+    space: GoalSpace
 
     def __init__(
         self,
-        space: Prospects,
+        space: GoalSpace,
         goal: Property,
-        beginnings: Sequence[Beginning],
+        initial: Sequence[InitialState],
         bounds: Bounds,
         progress: Callable[[Progress], None],
         clock: float,
     ) -> None:
         super().__init__(space, (goal,), bounds, progress, clock, None)
         self.goal = goal
-        self.first = space.begun(beginnings[0].world, None)
+        self.first = space.begun(initial[0].world, None)
         self.shifts = Shifts(space)
         self.cycle = 0
         self.hopeful: set[int] = set()
-        self.beginnings = {space.begun(b.world, b.crashed): b.actions for b in beginnings}
-        self.level = list(self.beginnings)[:1]  # a crash over what is asked takes a step
+        self.initial = {space.begun(b.world, b.crashed): b.actions for b in initial}
+        self.level = list(self.initial)[:1]  # a crash over what is asked takes a step
         self.seen = dict.fromkeys(self.level)
 
     def run(self) -> Result:
@@ -158,7 +158,7 @@ class _Search(Search):
         unsettled = [world for world in level if world not in beyond]
         new = super()._expand(self.shifts.new(unsettled, self.depth))
         if not self.depth:
-            crashed = [world for world in self.beginnings if world not in self.seen]
+            crashed = [world for world in self.initial if world not in self.seen]
             self.seen |= dict.fromkeys(crashed)
             self.level += crashed
             new += len(crashed)
@@ -194,7 +194,7 @@ class _Search(Search):
         moves = path(self.space, self.seen, world)
         while (before := self.seen[world]) is not None:
             world = before
-        return [Move(self.beginnings[world], 0), *moves]
+        return [Move(self.initial[world], 0), *moves]
 
     def _violation(self, broken: Broken) -> Violation:
         return replace(super()._violation(broken), verdict=BLOCKED)

@@ -12,7 +12,7 @@ from playground.protocol.observations import NodeStep
 from playground.search.faults import Faults
 
 
-class Beginning(NamedTuple):
+class InitialState(NamedTuple):
     """What has been asked, and the world then; `crashed`: who went down over it."""
 
     world: World
@@ -21,25 +21,25 @@ class Beginning(NamedTuple):
     node_steps: tuple[NodeStep, ...] = ()
 
 
-def begun(start: World, faults: Faults) -> Iterator[Beginning]:
+def begun(start: World, faults: Faults) -> Iterator[InitialState]:
     """All that is asked has been asked: first without a fault, then with a crash in the middle of
     any of it.  Who lies, or is down, is asked nothing; nor is anybody whom it would not change: it
     has been asked before, or it is too late."""
     asks = [action for action in faults.extra if isinstance(action, Ask)]
-    yield _asked(Beginning(start), asks)
+    yield _asked(InitialState(start), asks)
     able = mortal(start, faults.crashes)
     for n, ask in enumerate(asks) if able else ():
-        before = _asked(Beginning(start), asks[:n])
+        before = _asked(InitialState(start), asks[:n])
         if ask.pid not in able - before.world.down - before.world.corrupt:
             continue
         effects = sum(len(list(h.effects)) for h in perform(before.world, ask).node_steps)
-        for k in range(1, min(effects, faults.crash_points)):
+        for k in faults.points(effects)[1:effects]:
             crash = Crash(ask.pid, k)
             world = step(step(before.world, crash), ask)
-            yield _asked(Beginning(world, (*before.actions, crash, ask), ask.pid), asks[n + 1 :])
+            yield _asked(InitialState(world, (*before.actions, crash, ask), ask.pid), asks[n + 1 :])
 
 
-def _asked(begun: Beginning, asks: Iterable[Ask]) -> Beginning:
+def _asked(begun: InitialState, asks: Iterable[Ask]) -> InitialState:
     world, actions, crashed, node_steps = begun
     for ask in asks:
         if ask.pid in world.down | world.corrupt:
@@ -47,4 +47,4 @@ def _asked(begun: Beginning, asks: Iterable[Ask]) -> Beginning:
         done = perform(world, ask)
         if done.world != world:
             world, actions, node_steps = done.world, (*actions, ask), node_steps + done.node_steps
-    return Beginning(world, actions, crashed, node_steps)
+    return InitialState(world, actions, crashed, node_steps)

@@ -24,7 +24,7 @@ class Shifts:
         self.same = dict[int, int]()
         self._space = space
         self._first = dict[object, int]()
-        self._others = ~sum(body.mask for body in space.bodies) & ~space.traffic | space.story
+        self._others = ~sum(body.mask for body in space.bodies) & ~space.traffic | space.history
         roles = Counter(type(node) for node in space.start.nodes.values())
         # Leaders may take turns, as in "view mod n"; traitors have a class of their own.
         traitors = range(len(space.start.corrupt) + 1)

@@ -8,7 +8,10 @@ Each question is put to it twice on the first occasion, to see that the answer i
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import replace
+from functools import lru_cache
+from itertools import chain
 from sys import getsizeof
 from typing import Any, NamedTuple, TypeVar
 
@@ -26,7 +29,7 @@ from playground.core import (
 )
 from playground.core.clocks import Clock, Time
 from playground.core.network import Network
-from playground.core.step import ignores
+from playground.core.step import delivery_steps, ignores
 from playground.core.world import Program
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
 from playground.protocol.channels import Arrived, opened
@@ -35,6 +38,7 @@ from playground.protocol.observations import NodeStep, Observation, Trace
 from playground.protocol.roles import stack
 from playground.search.errors import Raised, SearchError
 from playground.search.packed.fields import Facts
+from playground.search.packed.identity import Collisions, Numbering
 from playground.search.packed.networks import Traces
 from playground.values import Map
 from playground.values import replace as replace_record
@@ -75,9 +79,11 @@ class Body(NamedTuple):
     program: Program | None = None
 
     @property
-    def options(self) -> list[Timer]:
+    def options(self) -> tuple[Timer, ...]:
         """What it has to choose from before it does anything else."""
-        return sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr)
+        if not _has_options(self.timers):
+            return ()
+        return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
 
     def wait(self, timer: Timer) -> Instant:
         """The local time at which a timer is due."""
@@ -114,12 +120,15 @@ class Behaviour:
         self.pids = start.rules.pids
         roomy = replace(start.rules.model, capacity=None)  # a node does not see what its links hold
         # A trace may leave out what means nothing after what came before, and a node alone does not
-        # know that.  So here it tells all, and the story picks.
+        # know that.  So here it tells all, and the history picks.
         heard = tuple(
             Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in start.rules.observed
         )
         self._rules = replace_record(start.rules, model=roomy, observed=heard)
-        self.bodies: list[list[Body]] = [[] for _ in self.pids]
+        self._ids = [Numbering() for _ in self.pids]
+        self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
+        self.collisions = Collisions()
+        self.collisions.check(start.network)
         self._calls = [0 for _ in self.pids]
         self.effective: set[tuple[type[Role], type[Event]]] = set()
         self.forged: set[type[Message]] = set()
@@ -130,7 +139,6 @@ class Behaviour:
         self.traces = [o for o in observed if isinstance(o, Trace)]
         self._unseen = tuple(o.none for o in observed)
         self.no_facts, self.no_traces = self.seen(self._unseen, frozenset())
-        self._ids: list[dict[Body, int]] = [{} for _ in self.pids]
         self._forgetful: set[int] = set()
         self._reactions: list[Reactions] = [{} for _ in self.pids]
         self._asked: list[tuple[int, int, Action, Instant | None]] = []  # as remembered
@@ -162,16 +170,11 @@ class Behaviour:
         return held
 
     def body_id(self, i: int, body: Body) -> int:
-        ids = self._ids[i]
         try:
-            found = ids.get(body)
+            return self._ids[i].number(body)
         except TypeError as error:
             said = f"{_unhashable(body.role)} can't be compared or hashed: {error}"
             raise SearchError(said) from error
-        if found is None:
-            found = ids[body] = len(ids)
-            self.bodies[i].append(body)
-        return found
 
     def seen(self, ghosts: tuple[Any, ...], spoken: frozenset[Any]) -> tuple[Facts, Traces]:
         """What was observed, apart: sets that grow, and what was told in order."""
@@ -289,11 +292,11 @@ class Behaviour:
         if isinstance(action, CALLS):
             self._calls[i] += 1
             if sampled if self._trusting else attentive:
-                again = self._perform(i, state, action, now)
-                if again[:4] != (after, facts, told, sent):
+                if not self._repeats(i, state, action, now, node_steps):
                     raise SearchError(two_faced(self.pids[i], state.role, _event(action)))
         if attentive:
             self.note(node_steps)
+        self.collisions.check(chain(sent, *facts[:-1], *told))
         return Reaction(
             self.body_id(i, after),
             None if facts == self.no_facts else facts,
@@ -301,6 +304,16 @@ class Behaviour:
             sent,
             sum(len(list(h.effects)) for h in node_steps),
         )
+
+    def _repeats(
+        self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
+    ) -> bool:
+        """Whether the handlers do the same when they run again."""
+        if isinstance(action, Deliver) and steps and now is None and body.fuse is None:
+            with suppress(HandlerFailed):
+                return tuple(delivery_steps(body.role, action.envelope)) == steps
+            return False
+        return self._perform(i, body, action, now)[-1] == steps
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
         """Most arrivals in a proof have no effect, and that can be seen without making a world."""
@@ -336,6 +349,11 @@ class Behaviour:
         facts, told = self.seen(world.ghosts, world.spoken)
         after = self._body(world, self.pids[i])
         return after, facts, told, tuple(world.network), step.node_steps
+
+
+@lru_cache(maxsize=1024)
+def _has_options(timers: frozenset[Timer]) -> bool:
+    return any(isinstance(timer.bare, Choice) for timer in timers)
 
 
 def _times(world: World, pid: Pid) -> tuple[Clock | None, frozenset[Due]]:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+from operator import add
 from typing import Any
 
 from playground.core import Envelope
@@ -11,6 +13,7 @@ from playground.protocol.observations import Trace
 from playground.search.packed.networks import (
     Bits,
     Grown,
+    Memo,
     Move,
     Overflow,
     PackedBag,
@@ -21,7 +24,7 @@ from playground.search.packed.networks import (
 )
 
 
-class Story:
+class Histories:
     """Everything that was told, numbered: one sequence for each trace that is observed."""
 
     def __init__(self, bits: Bits, width: int, traces: Sequence[Trace[Any]]) -> None:
@@ -32,7 +35,7 @@ class Story:
         self._traces = traces
         self._width = width
         self._numbers = {nothing: 0}
-        self._longer: dict[tuple[int, Traces], int] = {}
+        self._appends: dict[Traces, Memo] = {}
 
     def number(self, told: Traces) -> int:
         found = self._numbers.get(told)
@@ -40,7 +43,7 @@ class Story:
             found = self._numbers[told] = len(self.told)
             self.told.append(told)
             if found >> self._width:
-                raise Overflow("story")
+                raise Overflow("history")
         return found
 
     def of(self, world: int) -> Traces:
@@ -48,21 +51,26 @@ class Story:
 
     def longer(self, world: int, news: Traces) -> int:
         """The world in which these events have been told, too."""
-        field = world & self.mask
-        delta = self._longer.get((field, news))
-        if delta is None:
-            old = self.told[field >> self.at]
-            each = zip(self._traces, old, news, strict=True)
-            told = tuple(trace.longer(a, b) for trace, a, b in each)
-            delta = self._longer[field, news] = (self.number(told) << self.at) - field
-        return world + delta
+        return world + self.append(news)[world & self.mask]
+
+    def append(self, news: Traces) -> Memo:
+        """Return what these events add to the history field, by the value of that field."""
+        found = self._appends.get(news)
+        if found is None:
+            found = self._appends[news] = Memo(partial(self._delta, news))
+        return found
+
+    def _delta(self, news: Traces, field: int) -> int:
+        each = zip(self._traces, self.told[field >> self.at], news, strict=True)
+        told = tuple(trace.longer(a, b) for trace, a, b in each)
+        return (self.number(told) << self.at) - field
 
 
-class Telling:
-    """A network, and the story of what is told meanwhile."""
+class WithHistory:
+    """A network, and the history of what is told meanwhile."""
 
-    def __init__(self, network: PackedBag | Grown | PackedFifo, story: Story) -> None:
-        self.story = story
+    def __init__(self, network: PackedBag | Grown | PackedFifo, history: Histories) -> None:
+        self.history = history
         self.below = network
 
     @property
@@ -86,23 +94,26 @@ class Telling:
         return self.below.put(world, sent)
 
     def compile(self, move: Move) -> Any:
-        return self.below.compile(move), move.told
+        return self.below.compile(move), self.history.append(move.told) if move.told else None
 
     def after(self, world: int, step: Any) -> int:
         after = self.below.after(world, step[0])
-        return self.story.longer(after, step[1]) if step[1] else after
+        return after if step[1] is None else after + step[1][world & self.history.mask]
 
     def contents(self, world: int) -> Iterator[Envelope]:
         return self.below.contents(world)
 
     def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
-        count = 0
+        count, history = 0, self.history.mask
+        apply = add if type(self.below) is PackedBag else self.below.after
         for world in worlds:
             for mask, situations in table:
                 steps = situations[world & mask]
                 count += len(steps)
-                for step in steps:
-                    after = self.after(world, step)
+                for step, append in steps:
+                    after = apply(world, step)
+                    if append is not None:
+                        after += append[world & history]
                     if after not in seen:
                         seen[after] = world
                         new.append(after)

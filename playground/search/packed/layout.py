@@ -11,12 +11,11 @@ from playground.core.clocks import Time
 from playground.core.crash_bounds import budgets as crash_budgets
 from playground.core.world import moving
 from playground.protocol import Instant, Pid, Role
-from playground.protocol.roles import kinds
 from playground.search.errors import SearchError
 from playground.search.faults import Faults
 from playground.search.packed.behaviour import Behaviour, Body
 from playground.search.packed.fields import Facts, Field, Ghost
-from playground.search.packed.history import Story, Telling
+from playground.search.packed.history import Histories, WithHistory
 from playground.search.packed.networks import (
     Bits,
     Grown,
@@ -92,8 +91,8 @@ class Layout:
             own = self._facts_of(facts, self.pids[i])
             packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
             packed |= self.ghost[i].number(own) << self.ghosts[i].at
-        if isinstance(self.network, Telling) and told != self.behaviour.no_traces:
-            packed = self.network.story.longer(packed, told)
+        if isinstance(self.network, WithHistory) and told != self.behaviour.no_traces:
+            packed = self.network.history.longer(packed, told)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for _, _, bit in self.extras:
@@ -145,25 +144,25 @@ class Layout:
         return found
 
     @property
-    def story(self) -> int:
+    def history(self) -> int:
         """The bits that hold what was told."""
-        return self.network.story.mask if isinstance(self.network, Telling) else 0
+        return self.network.history.mask if isinstance(self.network, WithHistory) else 0
 
     @property
-    def stories(self) -> list[Traces]:
+    def histories(self) -> list[Traces]:
         """All that was ever told in order, in any world."""
-        return self.network.story.told if isinstance(self.network, Telling) else []
+        return self.network.history.told if isinstance(self.network, WithHistory) else []
 
     def told(self, packed: int) -> Traces:
         """What was told in order, for each trace that is observed."""
-        return self.network.story.of(packed) if isinstance(self.network, Telling) else ()
+        return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
 
     def with_told(self, packed: int, news: Traces) -> int:
         """The world in which this has been told, too."""
         if not news:
             return packed
-        assert isinstance(self.network, Telling)
-        return self.network.story.longer(packed, news)
+        assert isinstance(self.network, WithHistory)
+        return self.network.history.longer(packed, news)
 
     @property
     def owners(self) -> set[int]:
@@ -171,14 +170,13 @@ class Layout:
         return {owner for _, owner, _ in self.extras}
 
     def members(self, role: type[Role]) -> list[int]:
-        """The nodes that are of this role, or have a layer of it."""
+        """The nodes that are of this role, or may ever have a layer of it."""
         found = self._members.get(role)
         if found is None:
             firsts = [bodies[0].role for bodies in self.behaviour.bodies]
+            # Layers are created and replaced during a run, so their initial roles prove nothing.
             found = self._members[role] = [
-                i
-                for i, node in enumerate(firsts)
-                if any(isinstance(part, role) for part in kinds(node))
+                i for i, node in enumerate(firsts) if node.layers or isinstance(node, role)
             ]
         return found
 
@@ -199,7 +197,7 @@ class Layout:
         seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
         return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
 
-    def _network(self, bits: Bits, widths: Widths) -> PackedBag | Grown | PackedFifo | Telling:
+    def _network(self, bits: Bits, widths: Widths) -> PackedBag | Grown | PackedFifo | WithHistory:
         network: PackedBag | Grown | PackedFifo
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)
@@ -211,7 +209,7 @@ class Layout:
             network = PackedBag(self.pids, bits, widths.copies)
         if not self.behaviour.traces:
             return network
-        return Telling(network, Story(bits, widths.story, self.behaviour.traces))
+        return WithHistory(network, Histories(bits, widths.history, self.behaviour.traces))
 
     def _owner(self, action: Action) -> int:
         if isinstance(action, Forge):

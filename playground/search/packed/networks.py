@@ -31,13 +31,13 @@ class Overflow(Exception):
 
 class Widths(NamedTuple):
     """How many bits there are for a node's state, what was seen of it, the copies of a message, a
-    link's queue, the story of all, and the time."""
+    link's queue, the history of all, and the time."""
 
     body: int = 8
     ghost: int = 8
     copies: int = 2
     queue: int = 10
-    story: int = 16
+    history: int = 16
     time: int = 8
 
     def wider(self, name: str) -> Widths:
@@ -68,6 +68,17 @@ class Situations(dict[int, Steps]):
         if self._remember:
             self[bits] = steps
         return steps
+
+
+class Memo(dict[int, int]):
+    """A function of some bits of a world, computed on demand."""
+
+    def __init__(self, compute: Callable[[int], int]) -> None:
+        self._compute = compute
+
+    def __missing__(self, bits: int) -> int:
+        found = self[bits] = self._compute(bits)
+        return found
 
 
 WORD = 64
@@ -119,6 +130,7 @@ class PackedBag:
         self._bits = bits
         self._width = width
         self._slots: dict[Envelope, _Slot] = {}
+        self._by_bit: dict[int, _Slot] = {}
         self._sent: dict[Pid, int] = {}
         self._of: list[list[_Slot]] = [[] for _ in pids]
 
@@ -133,7 +145,12 @@ class PackedBag:
 
     def heads(self, i: int, world: int) -> Iterator[Envelope]:
         """The messages that may arrive at node `i` next."""
-        return (slot.envelope for slot in self._of[i] if world & slot.mask)
+        found, rest = [], world & self.inbox[i]
+        while rest:  # few of the known messages are in flight
+            slot = self._by_bit[rest.bit_length() - 1]
+            found.append(slot.envelope)
+            rest &= slot.one - 1
+        return reversed(found)
 
     def take(self, envelope: Envelope, world: int) -> int:
         return -self._slot(envelope).one
@@ -142,7 +159,7 @@ class PackedBag:
         return world + self._sum(sent)
 
     def compile(self, move: Move) -> Any:
-        return move.delta + self._sum(move.sent)
+        return move.delta + self._sum(move.sent) if move.sent else move.delta
 
     def after(self, world: int, step: Any) -> int:
         result: int = world + step
@@ -186,6 +203,7 @@ class PackedBag:
             slot = _Slot(envelope, 1 << at, (1 << self._width) - 1 << at)
             self._slots[envelope] = slot
             self._of[i].append(slot)
+            self._by_bit |= dict.fromkeys(range(at, at + self._width), slot)
             self.inbox[i] |= slot.mask
             self._sent[envelope.src] = self.sent_by(envelope.src) | slot.mask
             self.guard |= 1 << at + self._width
@@ -303,10 +321,12 @@ class PackedFifo:
                 yield queue[0]
 
     def take(self, envelope: Envelope, world: int) -> int:
-        """Only the head of a link can be taken."""
+        """Remove the oldest copy, as the core does."""
         link = self._link(envelope)
         number = (world & link.mask) >> link.at
-        return (link.number(link.queues[number][1:]) - number) << link.at
+        queue = list(link.queues[number])
+        queue.remove(envelope)
+        return (link.number(tuple(queue)) - number) << link.at
 
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
         return self.after(world, (0, self._appends(sent)))

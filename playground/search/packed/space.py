@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from functools import partial
+from typing import NamedTuple
 
 from playground.core import (
     Action,
@@ -22,16 +24,27 @@ from playground.core.crash_bounds import budget_of
 from playground.core.room import first_overfull
 from playground.protocol import Pid, Signed, Timer
 from playground.search.errors import Raised
-from playground.search.faults import Faults
+from playground.search.faults import EVERY_POINT, Faults
 from playground.search.packed.behaviour import Behaviour, Body, Reaction
+from playground.search.packed.crash_points import interrupted
 from playground.search.packed.forgeries import forged, forgery
 from playground.search.packed.layout import Layout
 from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
-from playground.search.packed.time_steps import Spans
+from playground.search.packed.rounds import round_moves
+from playground.search.packed.time_steps import TimeSteps
 from playground.search.stable_text import stable
 
 TOGETHER = 50_000
 """More pairs of situations than this are not remembered as pairs."""
+
+
+class _Parts(NamedTuple):
+    """The compiled steps of a node in one state, from which those for any inbox are assembled."""
+
+    first: Steps
+    timeouts: Steps
+    last: Steps
+    deliveries: dict[Envelope, Steps]
 
 
 class Space(Layout):
@@ -59,16 +72,21 @@ class Space(Layout):
         super().__init__(behaviour, faults, copies, widths, goal)
         self.exact = exact
         self.ordered = ordered
+        # Setting a crash point in advance takes a state for each, so their number must be bounded.
+        self._presets = exact and faults.crash_points != EVERY_POINT
+        self._parts: dict[tuple[int, int], _Parts] = {}
         self._texts: dict[tuple[Action, ...], str] = {}
         model = self.start.rules.model
         self.patient = exact or self.fifo or self.missed or self.counted
-        self.spans = Spans(self) if self.timed else None
+        self.spans = TimeSteps(self) if self.timed else None
         self._rates = (1 - model.drift, 1 + model.drift) if faults.drifts else ()
         budget = budget_of(self.start, faults.crashes)
         self._crash = [self.budgets.get(budget.get(pid, "")) for pid in self.pids]
         everywhere = sum(f.mask for f in self.budgets.values())
         self.forgeries = [forgery(self.start, e) for e in faults.forgeable if faults.forgeries != 0]
         self._lies = [[f for f in self.forgeries if f.made.dst == pid] for pid in self.pids]
+        behaviour.collisions.check((*faults.extra, *(f.made for f in self.forgeries)))
+        # Moves are cached by these bits and the inbox, so they must depend on no others.
         self._own = [
             self.bodies[i].mask
             | self.ghosts[i].mask
@@ -78,8 +96,8 @@ class Space(Layout):
             | sum(f.mask for _, owner, f in self.extras if owner == i)
             for i in range(len(self.pids))
         ]
-        self.situations = [Situations(self._consequences(i)) for i in range(len(self.pids))]
         self._improvising: set[int] = set()
+        self.situations = [Situations(self._consequences(i)) for i in range(len(self.pids))]
         self._groups = self._one_by_one()
         clocks = self.timed and not self.start.rules.model.delay
         self._everywhere = Situations(self._common, remember=clocks)
@@ -123,6 +141,7 @@ class Space(Layout):
         """Empty the memory of consequences; they can be worked out again."""
         for situations in (*self.situations, self._everywhere):
             situations.clear()
+        self._parts.clear()
         self._groups = self._one_by_one()
 
     def improvise(self, i: int) -> None:
@@ -136,7 +155,11 @@ class Space(Layout):
     @property
     def remembered(self) -> int:
         """How many situations are remembered."""
-        return len(self._everywhere) + sum(len(situations) for _, situations in self._groups)
+        return (
+            len(self._everywhere)
+            + len(self._parts)
+            + sum(len(situations) for _, situations in self._groups)
+        )
 
     def moves(self, world: int) -> Iterator[Move]:
         """All that may happen next in a world."""
@@ -148,10 +171,31 @@ class Space(Layout):
         return self.network.after(world, self.network.compile(move))
 
     def _consequences(self, i: int) -> Callable[[int], Steps]:
-        def work_out(bits: int) -> Steps:
-            return self._compiled(self.local_moves(i, bits))
+        if self.fifo or self.capacity or self.ordered or i in self._improvising:
+            return lambda bits: self._compiled(self.local_moves(i, bits))
+        return partial(self._assembled, i)
 
-        return work_out
+    def _assembled(self, i: int, bits: int) -> Steps:
+        """Compile `local_moves` from cached parts.  On unordered, unbounded links a delivery does
+        not depend on the rest of the inbox."""
+        own = bits & self._own[i]
+        parts = self._parts.get((i, own))
+        if parts is None:
+            moves = self._first_moves(i, own), self._timeouts(i, own), self._last_moves(i, own)
+            first, timeouts, last = map(self._compiled, moves)
+            parts = self._parts[i, own] = _Parts(first, timeouts, last, {})
+        steps, timeouts, last, deliveries = parts
+        arriving = list(self.network.heads(i, bits))
+        for e in arriving:
+            more = deliveries.get(e)
+            if more is None:
+                cost = self.network.take(e, bits)
+                more = deliveries[e] = self._compiled(self.arrival(i, own, e, cost))
+            steps += more
+        steps += timeouts
+        if self.patient or self.faults.duplicates != 0:
+            steps += self._compiled(self._lost_and_copied(i, bits, arriving))
+        return steps + last
 
     def _one_by_one(self) -> list[tuple[tuple[int, ...], Situations]]:
         return [((i,), situations) for i, situations in enumerate(self.situations)]
@@ -191,25 +235,32 @@ class Space(Layout):
         return not first_overfull(there, sent, self.capacity or 0)
 
     def _moves_of(self, i: int, bits: int) -> Iterator[Move]:
-        number = self.bodies[i].of(bits)
-        body = self.behaviour.bodies[i][number]
-        pid = self.pids[i]
         arriving = list(self.network.heads(i, bits))
+        yield from self._first_moves(i, bits)
+        for e in arriving:
+            yield from self.arrival(i, bits, e, self.network.take(e, bits))
+        yield from self._timeouts(i, bits)
+        yield from self._lost_and_copied(i, bits, arriving)
+        yield from self._last_moves(i, bits)
+
+    def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
+        """Yield crashes, recoveries, choices and the next input of a client."""
+        pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
         yield from self.crashes(i, bits)  # first, as they are simpler than others
-        options = body.options
-        for option in options:
+        for option in body.options:
             yield from self._event(i, bits, number, Fire(pid, option), 0)
-        if not (body.down or options):
-            if body.program is not None and not body.program.busy:
-                yield from self._event(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
-            for e in arriving:
-                if (e.src, pid) not in self.start.cuts:
-                    yield from self._event(i, bits, number, Deliver(e), self.network.take(e, bits))
-            if self._left(bits, "timers"):
-                cost = self._cost("timers")
-                for timer in self._ringing(body, bits):
-                    yield from self._event(i, bits, number, Fire(pid, timer), cost)
-        yield from self._lost_and_copied(i, bits, number, arriving)
+        if body.program is not None and not (body.program.busy or body.down or body.options):
+            yield from self._event(i, bits, number, Ask(pid, body.program.inputs[0]), 0)
+
+    def _timeouts(self, i: int, bits: int) -> Iterator[Move]:
+        pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
+        if self._left(bits, "timers") and not body.options:
+            for timer in self._ringing(body, bits):
+                yield from self._event(i, bits, number, Fire(pid, timer), self._cost("timers"))
+
+    def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
+        """Yield forgeries, inputs and clock drift."""
+        number, body = self.bodies[i].of(bits), self.body(i, bits)
         yield from self._forgeries(i, bits)
         yield from self._extra(i, bits, number, body)
         yield from self._drifting(i, bits, number, body)
@@ -241,33 +292,32 @@ class Space(Layout):
     def _event(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
-        """The node hears of it, and perhaps crashes over it."""
-        reaction = self._reaction(i, bits, number, *before, action)
+        """Yield the moves in which the node handles an event, and perhaps crashes meanwhile."""
+        actions = (*before, action)
+        reaction = self._reaction(i, bits, number, *actions)
         changed = self._change(i, bits, number, reaction)
+        # A message without effect may as well stay in flight, unless something waits for it.
         effective = self.patient or changed or reaction.sent or reaction.told
         if effective:
-            yield Move((*before, action), cost + changed, reaction.sent, reaction.told)
+            yield Move(actions, cost + changed, reaction.sent, reaction.told)
         for cut in self._cut_short(i, bits, number, action, cost, *before):
-            if effective or self._leaves_more(i, bits, number, cut):
+            # Even such a step may write to disk what it takes back before its end.
+            if effective or cut.delta - cost != next(self.crashes(i, bits)).delta:
                 yield cut
-
-    def _leaves_more(self, i: int, bits: int, number: int, cut: Move) -> bool:
-        """Than a crash before the step?  Something may be on disk that its end takes back."""
-        crashed = self._reaction(i, bits, number, Crash(self.pids[i])).body
-        return self.bodies[i].of(bits + cut.delta) != crashed
 
     def _cut_short(
         self, i: int, bits: int, number: int, action: Action, cost: int, *before: Action
     ) -> Iterator[Move]:
-        """The node crashes over it, after some of its effects."""
+        """Yield the moves in which the node crashes after some effects of this step."""
         budget = self._crash[i]
-        if self.exact or budget is None or not bits & budget.mask:
+        if self._presets or budget is None or not bits & budget.mask:
             return
         cost -= 1 << budget.at
-        effects = self._reaction(i, bits, number, *before, action).effects
-        for k in range(1, min(effects, self.faults.crash_points)):
-            fused = self.behaviour.fused(i, number, k)
-            cut = self._reaction(i, bits, fused, action)
+        waits = self.counted or (self.patient and self._left(bits, "recoveries"))
+        for k, cut in interrupted(
+            self.behaviour, self.faults, i, number, action, self.time(bits),
+            every=self.exact, loses=waits and isinstance(action, Deliver),
+        ):  # fmt: skip
             actions = (*before, Crash(self.pids[i], k), action)
             yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.told)
 
@@ -281,16 +331,19 @@ class Space(Layout):
             delta += self.ghost[i].more(old, reaction.facts) - old << self.ghosts[i].at
         return delta
 
-    def _lost_and_copied(
-        self, i: int, bits: int, number: int, arriving: list[Envelope]
-    ) -> Iterator[Move]:
+    def _lost_and_copied(self, i: int, bits: int, arriving: list[Envelope]) -> Iterator[Move]:
         drops = self.patient and self._left(bits, "drops") and not self.copies
         copies = self.at_once or (self._left(bits, "duplicates") and not self.copies)
         cost = 0 if self.at_once else self._cost("duplicates")
-        for e in arriving:
+        if not (drops or copies):
+            return
+        # A duplicate joins the end of a FIFO link, so it matters how early it is made.  A loss can
+        # wait until the message is first in line, unless messages in flight are counted.
+        inbox = bits & self.network.inbox[i]
+        for e in dict.fromkeys(self.network.contents(inbox)) if self.fifo else arriving:
             if self.start.rules.accesses(e):
                 continue
-            if drops:
+            if drops and (self.counted or e in arriving):
                 yield Move((Drop(e),), self.network.take(e, bits) + self._cost("drops"))
             if copies and self.patient and not self.merges:
                 yield Move((Duplicate(e),), cost, (e,))
@@ -306,8 +359,8 @@ class Space(Layout):
         elif (budget := self._crash[i]) is not None and bits & budget.mask:
             cost = -(1 << budget.at)
             yield self._local(i, bits, number, Crash(pid), cost)
-            if self.exact and body.fuse is None:
-                for k in range(self.faults.crash_points):
+            if self._presets and body.fuse is None:
+                for k in range(self.faults.crash_points or 0):
                     yield self._local(i, bits, number, Crash(pid, k), cost)
 
     def _local(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
@@ -326,7 +379,21 @@ class Space(Layout):
                 if travel:
                     yield Move((Forge(wanted),), self._cost("forgeries"), (made,))
                 else:
-                    yield from self.forged_arrival(i, bits, made, Forge(wanted))
+                    yield from self._forged_now(i, bits, made, Forge(wanted))
+
+    def _forged_now(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
+        """Yield the immediate arrivals of a forgery, which may leave a duplicate in flight."""
+        for move in self.forged_arrival(i, bits, e, forge):
+            if self.faults.forgeries is None or self.start.rules.accesses(e):
+                yield move
+            elif self.copies:
+                yield move._replace(sent=(*move.sent, e))
+            else:
+                yield move
+                if self._left(bits, "duplicates"):
+                    actions = (forge, Duplicate(e), *move.actions[1:])
+                    delta = move.delta + self._cost("duplicates")
+                    yield Move(actions, delta, (*move.sent, e), move.told)
 
     def arrival(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
@@ -358,9 +425,7 @@ class Space(Layout):
     def common_moves(self, world: int) -> Iterator[Move]:
         """What is not of one node alone: the end of a round, and time."""
         if self.rounds:
-            yield from self._unsent(world)
-            if not (self._arriving(world) or self.choosing(world)):
-                yield self._tick(world)
+            yield from round_moves(self, world)
         if self.spans is not None and not self.choosing(world):
             yield from self.spans.moves(world)
 
@@ -369,40 +434,10 @@ class Space(Layout):
         parts = [g.facts[at.of(world)][-1] for g, at in zip(self.ghost, self.ghosts, strict=True)]
         return frozenset[Signed]().union(*parts)
 
-    def _arriving(self, world: int) -> bool:
-        return any(
-            (e.src, e.dst) not in self.start.cuts
-            for i in range(len(self.pids))
-            if not self.body(i, world).down
-            for e in self.network.heads(i, world)
-        )
-
-    def _unsent(self, world: int) -> Iterator[Move]:
-        """What a node that is down was about to send may not have gone out."""
-        down = {p for i, p in enumerate(self.pids) if self.body(i, world).down}
-        for i in range(len(self.pids)) if down else ():
-            for e in list(self.network.heads(i, world)):
-                if e.src in down:
-                    yield Move((Drop(e),), self.network.take(e, world))
-
-    def _tick(self, world: int) -> Move:
-        """All that are up hear it in one step; what was for those that are down is lost."""
-        delta = 0
-        sent: list[Envelope] = []
-        told = self.behaviour.no_traces
-        for i in range(len(self.pids)):
-            if not self.body(i, world).down:
-                part = self.tick_of(i, world)
-                delta += part.delta
-                sent += part.sent
-                if part.told:
-                    told = tuple((*a, *b) for a, b in zip(told, part.told, strict=True))
-        rest = world
-        for e in list(self.network.contents(world)):
-            if self.body(self.pids.index(e.dst), world).down:
-                rest += self.network.take(e, rest)
-        news = () if told == self.behaviour.no_traces else told
-        return Move((Tick(),), delta + rest - world, tuple(sent), news)
+    def ticks(self, i: int, bits: int) -> Iterator[Move]:
+        """Yield the part of one node in the end of a round: whole, and cut short by a crash."""
+        yield self.tick_of(i, bits)
+        yield from self._cut_short(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def tick_of(self, i: int, bits: int) -> Move:
         """The part of one node in the end of a round."""

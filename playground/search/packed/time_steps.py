@@ -10,7 +10,7 @@ from playground.search.packed.layout import Layout
 from playground.search.packed.networks import Move
 
 
-class Spans:
+class TimeSteps:
     """The spans of time that may pass next.  Between two things that are due nothing happens by
     itself; a message may arrive at any time, but at which of them only clocks can tell, so the
     search lets time pass till the next thing is due, or by the grain that it was given."""

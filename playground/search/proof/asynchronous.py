@@ -35,7 +35,7 @@ class Asynchronous(Regions):
         self._union = cache(lambda node, one, other: node.interned(one | other))
         self._age = cache(self._age_of)
         self._due = cache(self._next_due)
-        shared = space.first & (space.story | space.now.mask)
+        shared = space.first & (space.history | space.now.mask)
         self._add(
             (self.messages.bits(space.start.network), shared, 0), [n.first for n in self.nodes]
         )

@@ -9,11 +9,12 @@ from typing import NamedTuple
 
 from playground.protocol import Property
 from playground.search.errors import Unfit
+from playground.search.packed.identity import Numbering
 from playground.search.packed.space import Space
 from playground.search.proof.automaton import Automaton, Closure, States
 from playground.search.proof.budgets import Budgets, Spent
 from playground.search.proof.effort import CALL, STATE, Effort
-from playground.search.properties.read_sets import Gaze
+from playground.search.properties.read_sets import ReadSet
 
 
 class Look(NamedTuple):
@@ -49,7 +50,7 @@ class RegionJudge:
         self._nodes = nodes
         self._budgets = budgets
         self._effort = effort
-        self._gaze = Gaze(space.behaviour, p.sees)
+        self._reads = ReadSet(space.behaviour, p.sees)
         self._shared = 0  # of the time and the histories, the bits that it reads
         self._forget()
 
@@ -77,7 +78,8 @@ class RegionJudge:
 
     def _forget(self) -> None:
         self._examples = [cache(partial(self._example, node.i)) for node in self._nodes]
-        self._first_alike = dict[object, int]()
+        self._first_alike = dict[int, int]()
+        self._classes = Numbering()
         self._interned = dict[Looks, Looks]()
         self._still = cache(self._of_states)
         self._moving = cache(self._of_steps)
@@ -115,11 +117,11 @@ class RegionJudge:
 
     def _example(self, i: int, state: int) -> int:
         """The first state of the node that looked like this one."""
-        space, gaze = self._space, self._gaze
+        space, reads = self._space, self._reads
         facts = space.ghost[i].facts[space.ghosts[i].of(state)]
-        seen = i, gaze.look(space.body(i, state)), gaze.facts(facts)
+        seen = i, reads.look(space.body(i, state)), reads.facts(facts)
         own = state & (space.bodies[i].mask | space.ghosts[i].mask)
-        return self._first_alike.setdefault(seen, own)
+        return self._first_alike.setdefault(self._classes.number(seen), own)
 
     def _any(self, shared: int, looks: Sequence[Looks]) -> bool:
         for before, after in self._combinations(looks):
@@ -147,13 +149,13 @@ class RegionJudge:
 
     def _is_found(self, before: int, after: int) -> bool:
         """Raises Wider, and Unfit."""
-        p, space, fields = self.property, self._space, self._gaze.fields
+        p, space, fields = self.property, self._space, self._reads.fields
         worlds = (before, after) if p.kind == "between" else (before,)
-        verdict, read = self._gaze.judged(p, space, *worlds)
+        verdict, read = self._reads.judged(p, space, *worlds)
         if p.kind == "between" and read & space.now.mask:
             raise Unfit(f"{p.name} compares clocks before and after a step")
-        shared = self._shared | read & (space.story | space.now.mask)
-        if (shared, fields) != (self._shared, self._gaze.fields):
+        shared = self._shared | read & (space.history | space.now.mask)
+        if (shared, fields) != (self._shared, self._reads.fields):
             self._shared = shared
             raise Wider
         return bool(verdict) == (p.kind == "eventually")

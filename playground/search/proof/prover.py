@@ -28,7 +28,7 @@ SHARE = 10
 LEAD = 12_000_000
 """But it never gets further ahead than this, as it may have no end where the search has one."""
 
-WIDE = Widths(body=32, ghost=32, copies=16, story=32, time=32)
+WIDE = Widths(body=32, ghost=32, copies=16, history=32, time=32)
 """Memory runs out before these do."""
 
 

@@ -29,18 +29,18 @@ class Rounds(Regions):
         self._closure = cache(self._close)
         self._ticks = dict[Closure, Steps]()
         sent = self.messages.bits(self.space.start.network)
-        self._add((sent, self.space.first & self.space.story, tuple(n.first for n in self.nodes)))
+        self._add((sent, self.space.first & self.space.history, tuple(n.first for n in self.nodes)))
 
     def explore(self) -> None:
         while self._queue:
-            sent, story, sets = self._queue[0]
+            sent, history, sets = self._queue[0]
             region = self._closed(sent, sets)
-            self.judge(story, region)
+            self.judge(history, region)
             for judge in self.judges:
-                if judge.finds_in_tick(story, [self._ticks[closure] for closure in region]):
+                if judge.finds_in_tick(history, [self._ticks[closure] for closure in region]):
                     self.give_up(judge.property)
             for exits in product(*(closure.exits for closure in region)):
-                self._add(self._next(story, exits))
+                self._add(self._next(history, exits))
                 self.effort.spend(STATE)
             self._queue.popleft()  # only now, as there may have been a Pause
 
@@ -52,11 +52,11 @@ class Rounds(Regions):
             for node, states, share in zip(self.nodes, sets, shares, strict=True)
         ]
 
-    def _next(self, story: int, exits: Sequence[Exit]) -> Round:
+    def _next(self, history: int, exits: Sequence[Exit]) -> Round:
         sent = 0
         for each in exits:
-            sent, story = sent | each.sent, self.space.with_told(story, each.told)
-        return sent, story, tuple(each.states for each in exits)
+            sent, history = sent | each.sent, self.space.with_told(history, each.told)
+        return sent, history, tuple(each.states for each in exits)
 
     def _add(self, begun: Round) -> None:
         self.steps += 1

@@ -12,6 +12,9 @@ from playground.search.packed.networks import Move, Situations, Steps, Table
 from playground.search.packed.space import Space
 from playground.search.properties.read_sets import Verdicts
 
+BATCH = 16
+"""Fewer worlds are faster to check one by one."""
+
 
 class Broken(NamedTuple):
     """A property is false in `world`, or of the step `move` from there."""
@@ -103,6 +106,30 @@ class Checks:
         return None
 
     def _ask(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
+        """Check one world of each class that is new to some property, in the order given."""
+        if len(worlds) < BATCH or self._images(worlds[0]):
+            return self._ask_each(group, worlds)
+        read, done, new = group.read, group.done, dict[int, int]()
+        for at, world in enumerate(worlds):
+            if (key := world & read) not in done:
+                new.setdefault(key, at)
+        if not new:
+            return None
+        places = list(new.values())
+        distinct, columns = list(new), dict[int, list[int]]()
+        members = [(p, self._verdicts[id(p)]) for p in group.members]
+        todo = [(at, k) for k, (_, v) in enumerate(members) for at in v.unknown(distinct, columns)]
+        for at, k in sorted(todo):
+            p, verdicts = members[k]
+            version = verdicts.version
+            verdict = self._verdict(group, p, worlds[places[at]])
+            if verdicts.version != version or bool(verdict) == (p.kind == "eventually"):
+                # A violation, a goal reached, or a larger read set, which splits the classes.
+                return self._ask_each(group, worlds[places[at] :])
+        done.update(new)
+        return None
+
+    def _ask_each(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
         done, read = group.done, group.read
         for world in worlds:
             if world & read not in done:
@@ -188,5 +215,5 @@ def _all_seen(space: Space, observation: Observation[F]) -> Iterator[Collection[
     """What was ever seen of it, in some world: of a node, or in order."""
     k = space.behaviour.place(observation)
     if isinstance(observation, Trace):
-        return (told[k] for told in space.stories)
+        return (told[k] for told in space.histories)
     return (facts[k] for ghost in space.ghost for facts in ghost.facts)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from functools import reduce
-from operator import or_
+from collections.abc import Iterable, Sequence
+from functools import partial, reduce
+from itertools import filterfalse, repeat
+from operator import and_, or_
 from typing import Any
 
 from playground.protocol import Property, Verdict
@@ -12,11 +13,13 @@ from playground.protocol.observations import Observation, Trace
 from playground.protocol.roles import stack
 from playground.search.packed.behaviour import Behaviour, Body
 from playground.search.packed.fields import Facts
+from playground.search.packed.identity import Numbering
+from playground.search.packed.networks import Memo
 from playground.search.packed.space import Space
 from playground.search.properties.view import ALL, ANY, CLOCK, DOWN, Field, View, asked, watching
 
 
-class Gaze:
+class ReadSet:
     """fields  of nodes that some properties were ever seen to look at"""
 
     def __init__(self, behaviour: Behaviour, observations: Iterable[Observation[Any]]) -> None:
@@ -51,46 +54,69 @@ class Gaze:
 
 
 class Verdicts:
-    """Those of one property, which is asked once for all worlds that look alike to it.
+    """The verdicts of one property, evaluated once for all worlds that look alike to it.
 
-    read  the bits that it depends on
+    A deterministic property takes the same path through worlds that agree on everything it has
+    read.  So the cache is keyed by the read set, and emptied whenever that grows.
+
+    read     the bits that it depends on
+    version  how often the read set has grown
     """
 
     def __init__(self, p: Property, space: Space) -> None:
         self.read = 0
+        self.version = 0
         self._property = p
         self._space = space
-        self._gaze = Gaze(space.behaviour, p.sees)
+        self._reads = ReadSet(space.behaviour, p.sees)
         self._forget()
 
     def on(self, *worlds: int) -> Verdict:
-        """On a world, or on a step from one to the next."""
-        verdict = self._known.get(self._kind(worlds))
+        """Return the verdict on a world, or on a step from one to the next."""
+        key = self._key(worlds)
+        verdict = self._known.get(key)
         if verdict is None:
-            fields = self._gaze.fields
-            verdict, read = self._gaze.judged(self._property, self._space, *worlds)
-            if read & ~self.read or self._gaze.fields != fields:
+            fields = self._reads.fields
+            verdict, read = self._reads.judged(self._property, self._space, *worlds)
+            if read & ~self.read or self._reads.fields != fields:
                 self.read |= read
+                self.version += 1
                 self._forget()
-            self._known[self._kind(worlds)] = verdict
+                key = self._key(worlds)
+            if verdict or self._property.kind == "eventually":  # `unknown` must not skip violations
+                self._known[key] = verdict
         return verdict
 
-    def _forget(self) -> None:
-        bodies = [(i, body) for i, body in enumerate(self._space.bodies) if body.mask & self.read]
-        self._rest = self.read & ~sum(body.mask for _, body in bodies)
-        self._nodes = [(i, body.mask, dict[int, int]()) for i, body in bodies]
-        self._looks = dict[object, int]()
-        self._known = dict[tuple[int, ...], Verdict]()
+    def unknown(self, worlds: Sequence[int], columns: dict[int, list[int]]) -> list[int]:
+        """Return the index of the first world of each class that has no verdict yet.
 
-    def _kind(self, worlds: tuple[int, ...]) -> tuple[int, ...]:
-        """Equal for those that look alike."""
-        kind = []
-        for world in worlds:
-            kind.append(world & self._rest)
-            for i, mask, known in self._nodes:
-                look = known.get(world & mask)
-                if look is None:
-                    seen = self._gaze.look(self._space.body(i, world))
-                    look = known[world & mask] = self._looks.setdefault(seen, len(self._looks))
-                kind.append(look)
-        return tuple(kind)
+        `columns` shares the masked worlds, last first, among properties.  All loops run in C.
+        """
+        for mask, _ in self._parts:
+            if mask not in columns:
+                columns[mask] = [*map(and_, repeat(mask), reversed(worlds))]
+        looks = [[*map(ids.__getitem__, columns[mask])] for mask, ids in self._parts]
+        if all(map(self._known.__contains__, zip(*looks, strict=True))):
+            return []
+        first = dict(zip(zip(*looks, strict=True), reversed(range(len(worlds))), strict=True))
+        return [first[key] for key in filterfalse(self._known.__contains__, first)]
+
+    def _forget(self) -> None:
+        space, rest = self._space, self.read
+        self._known = dict[tuple[int, ...], Verdict]()
+        self._looks = Numbering()
+        self._parts = list[tuple[int, Memo]]()
+        for i, (body, ghost) in enumerate(zip(space.bodies, space.ghosts, strict=True)):
+            if mask := self.read & (body.mask | ghost.mask):
+                self._parts.append((mask, Memo(partial(self._look, i))))
+                rest &= ~mask
+        if rest or not self._parts:
+            self._parts.append((rest, Memo(int)))
+
+    def _look(self, i: int, bits: int) -> int:
+        space, reads = self._space, self._reads
+        facts = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        return self._looks.number((reads.look(space.body(i, bits)), reads.facts(facts)))
+
+    def _key(self, worlds: tuple[int, ...]) -> tuple[int, ...]:
+        return tuple([ids[world & mask] for world in worlds for mask, ids in self._parts])

@@ -114,7 +114,7 @@ class View:
     def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
         granted(trace, self._sees)
         space = self._space
-        self.read |= space.story
+        self.read |= space.history
         return space.told(self._world)[space.behaviour.place(trace)]
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:

@@ -10,7 +10,7 @@ with the true names.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 from itertools import combinations, pairwise, permutations
 
@@ -24,8 +24,8 @@ from playground.core.crash_bounds import members as nodes_of
 from playground.protocol import Pid
 from playground.protocol.roles import stack, variables
 from playground.search.errors import Mismatch, SearchError, Unlike
-from playground.search.packed.history import Telling
-from playground.search.packed.networks import Move, PackedBag, Seen, Table
+from playground.search.packed.history import WithHistory
+from playground.search.packed.networks import Memo, Move, PackedBag, Seen, Table
 from playground.search.packed.space import Space
 from playground.search.symmetry.renaming import (
     Names,
@@ -72,17 +72,6 @@ def clients(space: Space) -> set[Pid]:
     return {space.pids[i] for i in space.owners} | space.start.programs.keys()
 
 
-class _Table(dict[int, int]):
-    """What comes of some bits, worked out on demand."""
-
-    def __init__(self, work_out: Callable[[int], int]) -> None:
-        self._work_out = work_out
-
-    def __missing__(self, bits: int) -> int:
-        found = self[bits] = self._work_out(bits)
-        return found
-
-
 class Symmetry:
     """The worlds of a space modulo the names of some nodes, which the user says are alike."""
 
@@ -94,16 +83,16 @@ class Symmetry:
         if asked := [pid for pid in pids if pid in clients(space)]:
             raise SearchError(f"{asked[0]} is asked something, and so differs from the others")
         self.space = space
-        network = space.network.below if isinstance(space.network, Telling) else space.network
+        network = space.network.below if isinstance(space.network, WithHistory) else space.network
         assert isinstance(network, PackedBag)
         self._network = network
         self._group = tuple(pids)
-        self._looks = [_Table(partial(self._number, pid)) for pid in pids]
+        self._looks = [Memo(partial(self._number, pid)) for pid in pids]
         self._numbers: dict[str, int] = {}
-        self._moved: dict[tuple[Pid, ...], list[_Table]] = {}
+        self._moved: dict[tuple[Pid, ...], list[Memo]] = {}
         self._fresh = -1
         self._places = range(len(pids))
-        self._concerning: list[tuple[int, _Table]] = []
+        self._concerning: list[tuple[int, Memo]] = []
         self._own: list[int] = []
         self._rest = 0
         self._tried = set[tuple[int, int, tuple[Action, ...]]]()
@@ -149,7 +138,7 @@ class Symmetry:
             (self._own[space.pids.index(pid)] | network.sent_by(pid), looks)
             for pid, looks in zip(self._group, self._looks, strict=True)
         ]
-        self._own.append(space.story)
+        self._own.append(space.history)
         self._rest = ~0
         for mask in self._own:
             self._rest &= ~mask
@@ -270,8 +259,8 @@ class Symmetry:
         if parts is None:
             names = self._names(order)
             parts = self._moved[order] = [
-                *(_Table(partial(self._part, i, names)) for i in range(len(self.space.pids))),
-                _Table(partial(self._story, names)),
+                *(Memo(partial(self._part, i, names)) for i in range(len(self.space.pids))),
+                Memo(partial(self._story, names)),
             ]
         result = world & self._rest
         for mask, part in zip(self._own, parts, strict=True):

@@ -117,5 +117,5 @@ class Detected(Symmetry):
         if state.fuse is not None:
             unlit = behaviour.body_id(i, state._replace(fuse=None))
             effects = behaviour.react(i, unlit, action, now).effects
-            for k in (*range(1, min(effects, self.space.faults.crash_points)), effects):
+            for k in (*self.space.faults.points(effects)[1:effects], effects):
                 yield behaviour.react(i, behaviour.fused(i, unlit, k), action, now)

@@ -48,7 +48,7 @@ def renamed(value: Any, names: Names) -> Any:
         case str():
             return names.get(value, value)
         case tuple():
-            return tuple(renamed(v, names) for v in value)
+            return tuple.__new__(type(value), [renamed(v, names) for v in value])  # named ones too
         case frozenset():
             return frozenset(renamed(v, names) for v in value)
         case Map():

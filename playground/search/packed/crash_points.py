@@ -1,0 +1,62 @@
+"""Crashes in the middle of a step, reduced to those whose outcome no other run has."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from playground.core import Action, Ask, Crash, Tick
+from playground.protocol import Instant
+from playground.search.faults import Faults
+from playground.search.packed.behaviour import Behaviour, Reaction
+
+
+def interrupted(
+    behaviour: Behaviour, faults: Faults, i: int, body: int, action: Action, now: Instant | None,
+    *, every: bool = False, loses: bool = False,
+) -> Iterator[tuple[int, Reaction]]:  # fmt: skip
+    """Yield the crash points of a step of node `i`, each with the reaction that it leaves.
+
+    A crash before the first effect usually equals a crash before the step, and one after the last
+    a crash after it.  They differ if an observer sees the input, or a volatile variable.
+
+    every  also yield the redundant points
+    loses  it matters that the step consumes its message
+    """
+    whole = behaviour.react(i, body, action, now)
+    observed = whole.facts or whole.told or isinstance(action, Ask | Tick)
+    crash = Crash(behaviour.pids[i])
+    for k in faults.points(whole.effects):
+        # What a node sent in the round of its crash may be dropped anyway.
+        inner = 0 < k < whole.effects and not isinstance(action, Tick)
+        needed = every or inner or (loses and k == 0)
+        if not (needed or observed):
+            continue
+        cut = behaviour.react(i, behaviour.fused(i, body, k), action, now)
+        if not behaviour.bodies[i][cut.body].down:
+            return  # the node has no handler for this event
+        if not needed:
+            before = behaviour.react(i, body, crash, now)
+            if isinstance(action, Tick) and before.told:
+                yield k, cut  # a history shows the crash among the outputs of the other nodes
+                continue
+            if not cut.sent and _same(cut, before):
+                continue
+            if behaviour.bodies[i][whole.body].down:  # a crash point was already set
+                if _same(cut, whole):
+                    continue
+            elif _same(cut, whole, behaviour.react(i, whole.body, crash, now)) and (
+                cut.sent == whole.sent or isinstance(action, Tick)
+            ):
+                continue
+        yield k, cut
+
+
+def _same(cut: Reaction, *steps: Reaction) -> bool:
+    """Whether these steps leave the same node state and observations as the interrupted one."""
+    facts = zip(*(step.facts for step in steps if step.facts), strict=True)
+    told = zip(*(step.told for step in steps if step.told), strict=True)
+    return (
+        cut.body == steps[-1].body
+        and (cut.facts or ()) == tuple(frozenset().union(*parts) for parts in facts)
+        and cut.told == tuple(sum(parts, ()) for parts in told)
+    )
