@@ -11,10 +11,11 @@ from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Map, Pid
 from playground.scripts import simulate as simulation
 from playground.scripts.simulate import Plan, Policy, Summary
-from playground.search import Bounds, Faults, Result, search
+from playground.search import Bounds, Faults, Result
 from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.verdicts import Word, bugs
+from playground.session_search.library import search
 from playground.text.errors import BadInput
 
 __all__ = [

@@ -156,6 +156,11 @@ class ProtocolFile:
         found: dict[str, Property] = {}
         for x in vars(self.module).values():
             if isinstance(x, Property) and x not in found.values():
+                twin = found.get(x.name)
+                if twin and twin.each and x.each and twin.each is not x.each:
+                    # monotone(A, "term") and monotone(B, "term") have the same name.
+                    name = f"{snake(twin.each.__name__)}_{twin.name}"
+                    found[name] = replace(twin, name=name)
                 found[x.name] = x
         return tuple(found.values())
 
@@ -237,8 +242,8 @@ class ProtocolFile:
             if name not in self.parameters:
                 known = [*self.parameters, *(["bug"] if self.bugs else [])]
                 raise BadInput(unknown(f"setup argument of {self.name}", name, known))
-            if hints[name] is not Layers:
-                given[name] = _argument(name, argument, hints[name])
+            if hints.get(name) is not Layers:
+                given[name] = self._argument(name, argument, hints.get(name))
         given = with_layers(self.module.setup, given, self._below)
         with calling(self.module, "setup"):
             try:
@@ -250,6 +255,12 @@ class ProtocolFile:
         if not nodes:
             raise BadInput(f"{self.name} can't be set up: there would be no node")
         return self._with_bug(nodes, bug) if bug else nodes
+
+    def _argument(self, name: str, given: Any, kind: Any) -> Any:
+        try:
+            return setup_argument(given, kind)
+        except BadInput as error:
+            raise BadInput(f"setup argument {name}: {error.sentence}") from None
 
     def _below(self, layers: Layers | str) -> Below:
         """A protocol that this one takes layers from."""
@@ -372,10 +383,3 @@ def _wronged(wrong: type[Role], base: type[Role], node: Role) -> Role:
     below = {name: part for name, part in parts.items() if isinstance(part, Role)}
     parts |= {name: _wronged(wrong, base, part) for name, part in below.items()}
     return (wrong if type(node) is base else type(node))(**parts)
-
-
-def _argument(name: str, given: Any, kind: Any) -> Any:
-    try:
-        return setup_argument(given, kind)
-    except BadInput as error:
-        raise BadInput(f"setup argument {name}: {error.sentence}") from None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import sys
 from contextlib import redirect_stdout
 from fractions import Fraction
@@ -117,7 +118,8 @@ def command(
             report = found.report()
         emit(report)
     else:
-        _tell(found, quarry, save)
+        sets = [word for setting in set_ or () for word in ("--set", setting)]
+        _tell(found, quarry, save, shlex.join(["playground", "fuzz", target, *sets]))
     if found.result.stopped == "interrupt":
         return 130
     return int(found.result.violation is not None)
@@ -163,7 +165,7 @@ def _line(p: Progress) -> str:
     )
 
 
-def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None) -> None:
+def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: str) -> None:
     result = found.result
     say(f"{found.session.protocol.name}, {_scope(found, quarry)}.", "bold")
     seen = "steps" if quarry.walks else "states"
@@ -189,7 +191,8 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None) -> Non
     if not found.session.properties:
         say("It has no properties, so there was nothing to break.", "warn")
     elif result.complete:
-        say("Complete: within these bounds nothing breaks.", "good")
+        verdict = "Complete under an assumption" if result.assumed else "Complete"
+        say(f"{verdict}: within these bounds nothing breaks.", "good")
         if result.proof:
             say(f"Proved with {result.proof:,} sets of states, which cover all others.")
         if result.shifted:
@@ -208,6 +211,10 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None) -> Non
         say("Nothing broke in what was seen.")
         if result.no_proof:
             say(f"No proof for the rest: {result.no_proof}.", hang=2)
+    if found.session.properties:
+        for caveat in result.caveats():
+            say(caveat, "warn", hang=2)
+        say(f"For longer runs with every fault of the model: {fuzz}", hang=2)
     _tell_untried(found)
 
 
@@ -232,7 +239,7 @@ def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
     kinds = {found.session.protocol.property(p).kind for p in quarry.properties}
     timing = found.session.world.rules.model.timing
     corrupt = quarry.corrupt
-    traitors = len(corrupt) if isinstance(corrupt, tuple) else total(corrupt)
+    traitors = 0 if isinstance(corrupt, tuple) else total(corrupt)
     budgets = {
         "timer": 0 if timing != "async" else None if kinds == {"eventually"} else quarry.timers,
         "loss": quarry.drops,
@@ -242,6 +249,7 @@ def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
         "drift": quarry.drifts,
     }
     some = [_budget(name, n) for name, n in budgets.items() if n != 0]
+    some += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
     for name, most in crash_budgets(quarry.crashes).items():
         some += [_budget("crash", most) + name.removeprefix("crashes")] if most else []
     if timing == "timed":
@@ -260,8 +268,7 @@ def _budget(name: str, number: int | None) -> str:
 def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
     broken = found.result.violation
     assert broken is not None
-    breaks = "may never be reached" if broken.property.kind == "eventually" else "is violated"
-    say(f"{broken.property.name} {breaks}: {broken.why()}.", "bad" if found.bug else "warn")
+    say(f"{broken.phrase()}: {broken.why()}.", "bad" if found.bug else "warn")
     if found.bug:
         say("The run is inside the model of this property, so this is a bug.")
     elif found.blame.left:

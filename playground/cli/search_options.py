@@ -83,7 +83,7 @@ Corrupt = Annotated[
     str,
     typer.Option(
         metavar="N|ROLE=N,..|NODE,..",
-        help="Traitors: any N nodes, or N of a role, or these. They send only forged messages.",
+        help="Traitors: up to N nodes, or N of a role, or these. They send only forged messages.",
     ),
 ]
 Horizon = Annotated[

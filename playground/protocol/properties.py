@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from abc import ABC
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from inspect import cleandoc
 from typing import Any, Literal, Protocol, TypeVar
@@ -11,7 +12,7 @@ from warnings import warn
 from playground.protocol.events import Pid
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
-from playground.protocol.roles import Role
+from playground.protocol.roles import Role, compared, stack
 from playground.values import Instant, text
 
 R = TypeVar("R", bound=Role)
@@ -98,7 +99,7 @@ class Property:
     def __call__(self, *systems: System) -> Verdict:
         if self.each is None:
             return _said(self.check(*systems))
-        for nodes in zip(*(system.all(self.each) for system in systems), strict=True):
+        for nodes in _each(self.each, systems):
             if not (verdict := _said(self.check(*nodes))):
                 return verdict
         return True
@@ -109,6 +110,31 @@ class Property:
         if isinstance(verdict, Clash):
             return str(verdict)
         return self.doc.split("\n")[0].removesuffix(".") or self.name
+
+
+class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
+    """The roles that create layers during a run."""
+
+    @classmethod
+    def __subclasshook__(cls, role: type[Any]) -> bool:
+        return bool(getattr(role, "_makers", None))
+
+
+def _each(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Role, ...]]:
+    """Return the nodes and layers of a role, each as it is in every one of the systems."""
+    makers: Any = _MakesLayers
+    if len(systems) == 1 or not systems[0].all(makers):
+        return zip(*(system.all(role) for system in systems), strict=True)
+    # A step may create or remove layers, so they are paired by path and not by position.
+    nodes = zip(*map(_whole_nodes, systems), strict=True)
+    return [pair for both in nodes for pair in compared(*both) if isinstance(pair[1], role)]
+
+
+def _whole_nodes(system: System) -> Iterator[Role]:
+    parts, at = system.all(Role), 0
+    while at < len(parts):
+        yield parts[at]
+        at += sum(1 for _ in stack(parts[at]))
 
 
 def _said(verdict: Verdict | None) -> Verdict:

@@ -8,6 +8,9 @@ from playground.core import Action, Envelope
 from playground.core.crash_bounds import Crashes
 from playground.protocol import Instant
 
+HORIZON = Instant(30)
+"""How much time may pass by default."""
+
 EVERY_POINT = 99
 """As `Faults.crash_points`: all of them, however many effects a step has."""
 

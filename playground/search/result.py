@@ -24,7 +24,7 @@ from playground.core import (
     perform,
 )
 from playground.core.assumptions import breaches
-from playground.protocol import Property, Verdict
+from playground.protocol import Clash, Property, Verdict
 from playground.search.errors import Mismatch, SearchError
 from playground.search.packed.behaviour import Behaviour
 from playground.search.traces.causality import reordered
@@ -32,6 +32,11 @@ from playground.search.traces.causality import reordered
 OFTEN = 20
 """How often a property is asked before it counts as broken: one that draws lots says now this, now
 that."""
+
+COVERED = 4
+"""Searches with other traitors that stay in memory for the report of lines that never ran."""
+
+LOST = Clash("it was reached, and lost again")
 
 Outcome = Literal["complete", "bounded", "violation"]
 Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
@@ -106,6 +111,11 @@ class Violation:
             raise Mismatch(said)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
 
+    def phrase(self) -> str:
+        """Return "agreement is violated", or "decided may never be reached"."""
+        missed = self.property.kind == "eventually" and self.verdict != LOST
+        return f"{self.property.name} {'may never be reached' if missed else 'is violated'}"
+
     def why(self) -> str:
         return self.property.why(self.verdict)
 
@@ -143,6 +153,9 @@ class Result:
     shifted       how many worlds repeat others with higher ballots, and were not searched again
     cycle         steps that a run can so repeat for ever, without reaching the goal
     behaviour     what the nodes were seen to do
+    untried       the bounds that were tighter than the model, such as "no crashes"
+    assumed       what the search took on trust when it merged states
+    not_promised  violations of properties that the model does not promise; the search went on
     """
 
     outcome: Outcome
@@ -166,6 +179,9 @@ class Result:
     shifted: int = 0
     cycle: int = 0
     behaviour: Behaviour | None = field(default=None, repr=False)
+    untried: tuple[str, ...] = ()
+    assumed: tuple[str, ...] = ()
+    not_promised: tuple[Violation, ...] = ()
 
     @property
     def complete(self) -> bool:
@@ -185,10 +201,19 @@ class Result:
             raise AssertionError(str(self))
         return self
 
+    def caveats(self) -> list[str]:
+        """Return the sentences that qualify a verdict without a violation."""
+        found = [f"This assumes that {assumption}." for assumption in self.assumed]
+        if self.untried:
+            bounds = ", ".join(gap for gap in self.untried if not gap.endswith("not checked"))
+            skipped = [gap for gap in self.untried if gap.endswith("not checked")]
+            found.append(f"The model allows more than was tried: {'; '.join([bounds, *skipped])}.")
+        return found
+
     def __str__(self) -> str:
         if self.violation is None:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
-            return f"{self.states} states, {how}; nothing is broken"
+            return "\n".join([f"{self.states} states, {how}; nothing is broken", *self.caveats()])
         broken = self.violation
         kind = {
             "shortest": "a shortest run",
@@ -209,6 +234,8 @@ def together(before: Result | None, result: Result) -> Result:
     if result.behaviour is not None and before.behaviour is not None:
         result.behaviour.effective |= before.behaviour.effective
         result.behaviour.forged |= before.behaviour.forged
+        result.behaviour.collisions.merged |= before.behaviour.collisions.merged
+        result.behaviour.earlier = [*before.behaviour.earlier, before.behaviour][:COVERED]
     bounded = result.violation is None and "bounded" in (before.outcome, result.outcome)
     return replace(
         result,
@@ -225,6 +252,10 @@ def together(before: Result | None, result: Result) -> Result:
         proof=before.proof + result.proof,
         no_proof=before.no_proof if before.stopped else result.no_proof,
         shifted=before.shifted + result.shifted,
+        symmetry=before.symmetry or result.symmetry,
+        unfit=before.unfit or result.unfit,
+        odds=result.odds if before.odds is None else before.odds + (result.odds or 0),
+        not_promised=before.not_promised + result.not_promised,
         cycle=before.cycle or result.cycle,
         workers=max(before.workers, result.workers),
     )

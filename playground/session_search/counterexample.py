@@ -80,9 +80,22 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
             flight = _flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
+        crashing = [pid for pid in cut if pid in fused and pid not in world.fuses]
+        # Only one node can cut a step short afterwards; the others of a tick are set up before it.
+        crashing.sort(key=session.just_ran)
+        for pid in crashing[:-1]:
+            if session.just_ran(pid):
+                yield _pause(session)
+            yield f"crash {pid} after={cut.pop(pid)}"
         yield spelled(session, action)
-        for pid in fused - set(world.fuses):
-            yield f"crash {pid} after={cut[pid]}"
+        for pid in crashing[-1:]:
+            yield f"crash {pid} after={cut.pop(pid)}"
+
+
+def _pause(session: Session) -> str:
+    """Return a line without effect, after which a crash point refers to the next step."""
+    cuts = session.world.cuts
+    return spell(session.state, Cut(cuts)) if cuts else "heal"
 
 
 def spelled(session: Session, action: Action) -> str:

@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from functools import partial
-from time import monotonic
-from typing import TYPE_CHECKING, Any
+from functools import cache, partial
+from typing import Any
 
 from playground.catalog.cluster_search import reached, search_on
 from playground.catalog.scenario import Scenario
@@ -24,14 +23,12 @@ from playground.core import (
 from playground.core.crash_bounds import total
 from playground.protocol import Property
 from playground.protocol.observations import NodeStep
-from playground.search.engine import run
+from playground.search.driver import Driver, Finding, Start
 from playground.search.errors import Raised, SearchError
 from playground.search.exhaustive.coverage import Line, never_forged, never_run, never_taken
 from playground.search.faults import Faults
-from playground.search.liveness.goals import hopeless
-from playground.search.result import Bounds, Progress, Result, Violation, together
+from playground.search.result import Bounds, Progress, Result, Violation
 from playground.search.valency import Valence, valency
-from playground.search.walk import walk
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, promised
 from playground.session_search.counterexample import follow, lines, scenario, told
@@ -40,12 +37,6 @@ from playground.session_search.search_options import SearchOptions
 from playground.session_search.traitors import choices, forgeable, offers
 from playground.text.errors import BadInput
 from playground.values import replace as replace_record
-
-if TYPE_CHECKING:
-    from playground.search.cluster.reach import Cluster
-
-EVERY_POINT = 99
-"""Crash points of a step that are tried: all that there are."""
 
 VALENCE_BOUNDS = Bounds(states=200_000)
 """About half a second for Paxos with two leaders."""
@@ -64,7 +55,6 @@ class SearchOutcome:
     outside    the assumptions that it leaves
     blame      why the property broke
     unforged   kinds of messages that no traitor, or forger, ever made up, where there may be any
-    given_up   what broke before, and is not promised: the search has gone on without it
     """
 
     session: Session
@@ -74,8 +64,12 @@ class SearchOutcome:
     sentences: tuple[str, ...] = ()
     outside: tuple[str, ...] = ()
     blame: Blame = Blame(False)
-    given_up: tuple[Violation, ...] = ()
     unforged: tuple[str, ...] = ()
+
+    @property
+    def given_up(self) -> tuple[Violation, ...]:
+        """The violations of properties that are not promised; the search went on without them."""
+        return self.result.not_promised
 
     @property
     def bug(self) -> bool:
@@ -131,6 +125,8 @@ class SearchOutcome:
             "actions_never_taken": list(self.never_taken()),
             "lines_never_run": [str(line) for line in self.never_run()],
             "never_judged": list(result.unseen),
+            "untried": list(result.untried),
+            "assumed": list(result.assumed),
             **({} if result.odds is None else {"odds_of_a_miss": result.odds}),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.unforged else {}),
@@ -152,7 +148,7 @@ def hunt(
     quarry: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
-    """Search from the present moment for a run that breaks a safety property; or, if goals alone
+    """Search from the present moment for a run that breaks a safety property; and, if goals
     are named, for a dead end, where one of them can't be reached any more, and for a livelock.
     What the model does not promise is told when it breaks, and the search goes on, unless it is
     named.
@@ -161,19 +157,11 @@ def hunt(
     not deterministic, a property that raises; FailingRun for a handler that does."""
     properties = _properties(session, quarry)
     if quarry.properties and all(p.kind == "eventually" for p in properties):
-        return _doubt(session, properties, quarry, progress)
-    began, given_up, left = monotonic(), list[Violation](), quarry
-    while True:
-        found = _search(session, properties, left, progress)
-        broken = found.result.violation
-        model = session.world.rules.model
-        if quarry.properties or broken is None or promised(model, broken.property):
-            return replace(
-                found, given_up=tuple(given_up), unforged=_unforged(found.result, quarry)
-            )
-        given_up.append(broken)
-        properties = tuple(p for p in properties if p != broken.property)
-        left = shorter(quarry, monotonic() - began)
+        _refuse_for_goals(quarry)
+    named, model = bool(quarry.properties), session.world.rules.model
+    with _driver(session, properties, quarry, progress) as driver:
+        found = driver.verify(properties, named, lambda p: named or promised(model, p))
+    return replace(_outcome(session, found), unforged=_unforged(found.result, quarry))
 
 
 def way_to(
@@ -191,7 +179,9 @@ def way_to(
         sees=goal.sees,
         doc=f"{goal.name} is reached",
     )
-    return _search(session, (never,), quarry, progress)
+    with _driver(session, (never,), quarry, progress) as driver:
+        found = driver.safety((never,))
+    return _outcome(session, found)
 
 
 def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
@@ -216,37 +206,41 @@ def _properties(session: Session, quarry: SearchOptions) -> tuple[Property, ...]
     return tuple(session.protocol.property(name) for name in quarry.properties)
 
 
-def _search(
+@contextmanager
+def _driver(
     session: Session,
     properties: tuple[Property, ...],
     quarry: SearchOptions,
     progress: Callable[[Progress], None],
-) -> SearchOutcome:
+) -> Iterator[Driver]:
     for name in ("symmetry", "fast"):  # a walk visits worlds, and counts none twice
         if quarry.walks and getattr(quarry, name):
             raise BadInput(f"{name} does not go with random walks; leave it out")
-    began, result, busy = monotonic(), None, 0
 
-    def begun() -> Iterator[tuple[tuple[Corrupt, ...], Callable[[], Result]]]:
-        for traitors in choices(session, quarry.corrupt):
-            left = shorter(quarry, monotonic() - began)
-            yield traitors, _one(session, properties, left, traitors, cluster, progress)
+    @cache
+    def start(traitors: tuple[Corrupt, ...]) -> Start:
+        first = (*quarry.first, *traitors)
+        world, node_steps = _begun(session, properties, first)
+        return Start(world, _faults(session, quarry, traitors), first, node_steps)
 
-    with reached(quarry.cluster, quarry.symmetry, quarry.fast) as cluster:
-        # On a cluster all are under way at once.
-        for traitors, found in begun() if cluster is None else list(begun()):
-            first = (*quarry.first, *traitors)
-            part = found()
-            result, busy = together(result, part), busy + part.workers
-            if result.violation is not None or result.stopped == "interrupt":
-                break
-    assert result is not None
-    if cluster is not None:  # the searches ran side by side
-        workers = min(busy, len(cluster.workers))
-        result = replace(result, seconds=monotonic() - began, workers=workers)
+    with (
+        reached(quarry.cluster, quarry.symmetry, quarry.fast) as cluster,
+        in_a_sentence(session, ()),
+    ):
+        yield Driver(
+            lambda: map(start, choices(session, quarry.corrupt)), quarry.bounds, progress,
+            exact=quarry.exact, copies=quarry.duplicates is None, symmetry=quarry.symmetry,
+            fast=quarry.fast, walks=quarry.walks, seed=quarry.seed,
+            distribute=partial(search_on, cluster, session.protocol) if cluster else None,
+            workers=len(cluster.workers) if cluster else 0,
+        )  # fmt: skip
+
+
+def _outcome(session: Session, found: Finding) -> SearchOutcome:
+    result, prefix = found
     if result.violation is None:
         return SearchOutcome(session, result)
-    return _followed(session, result, result.violation, (*first, *result.violation.trace))
+    return _followed(session, result, result.violation, (*prefix, *result.violation.trace))
 
 
 def shorter(quarry: SearchOptions, spent: float) -> SearchOptions:
@@ -255,47 +249,6 @@ def shorter(quarry: SearchOptions, spent: float) -> SearchOptions:
     if seconds is None:
         return quarry
     return replace(quarry, bounds=replace(quarry.bounds, seconds=max(0.0, seconds - spent)))
-
-
-def _one(
-    session: Session,
-    properties: tuple[Property, ...],
-    quarry: SearchOptions,
-    traitors: tuple[Corrupt, ...],
-    cluster: Cluster | None,
-    progress: Callable[[Progress], None],
-) -> Callable[[], Result]:
-    """A search with these traitors: it begins when its result is wanted, on a cluster at once."""
-    first = (*quarry.first, *traitors)
-    liars = {traitor.pid for traitor in traitors}
-    left = [ask for ask in quarry.asks if ask.pid not in liars]
-    faults = _faults(session, quarry, left, traitors)
-    copies = quarry.duplicates is None
-    with in_a_sentence(session, first):
-        world, before = _begun(session, properties, first)
-        search: Callable[[], Result]
-        if cluster is not None:
-            search = search_on(
-                cluster, session.protocol, world, properties, faults, quarry.bounds,
-                walks=quarry.walks, seed=quarry.seed, exact=quarry.exact, copies=copies,
-                progress=progress,
-            ).result  # fmt: skip
-        elif quarry.walks:
-            search = partial(
-                walk, world, properties, faults, quarry.bounds, walks=quarry.walks,
-                seed=quarry.seed, exact=quarry.exact, copies=copies, progress=progress,
-            )  # fmt: skip
-        else:
-            search = partial(
-                run, world, properties, faults, quarry.bounds, exact=quarry.exact, copies=copies,
-                symmetry=quarry.symmetry, fast=quarry.fast, prove=True, progress=progress,
-            )  # fmt: skip
-
-    def result() -> Result:
-        with in_a_sentence(session, first):
-            return _noted(search(), before)
-
-    return result
 
 
 @contextmanager
@@ -322,13 +275,6 @@ def _begun(
     return world, node_steps
 
 
-def _noted(result: Result, node_steps: tuple[NodeStep, ...]) -> Result:
-    """What was done before the search began has had its effect, too."""
-    if result.behaviour is not None:
-        result.behaviour.note(node_steps)
-    return result
-
-
 def _observing(world: World, properties: Iterable[Property]) -> World:
     """The world, observing all that these properties see: what is new to it from here on."""
     rules = world.rules
@@ -339,50 +285,12 @@ def _observing(world: World, properties: Iterable[Property]) -> World:
     return replace_record(world, rules=rules, ghosts=(*world.ghosts, *(o.none for o in new)))
 
 
-def _doubt(
-    session: Session,
-    goals: tuple[Property, ...],
-    quarry: SearchOptions,
-    progress: Callable[[Progress], None],
-) -> SearchOutcome:
-    """When all has been asked: is there a run that blocks, or one that goes round for ever?"""
+def _refuse_for_goals(quarry: SearchOptions) -> None:
     if quarry.cluster:
         raise BadInput("whether a goal can be reached is searched here; leave out the cluster")
     for name in ("walks", "symmetry", "fast"):  # these look for one run, not for all that may come
         if getattr(quarry, name):
             raise BadInput(f"{name} can't tell that a goal is out of reach; leave it out for goals")
-    began, result = monotonic(), None
-    for traitors in choices(session, quarry.corrupt):
-        first = (*quarry.first, *traitors)
-        for goal in goals:
-            left = shorter(quarry, monotonic() - began)
-            found = _hopeless(session, goal, left, first, traitors, progress)
-            missed = (*(result.never_reached if result else ()), *found.never_reached)
-            result = replace(together(result, found), never_reached=missed)
-            if result.violation is not None:
-                trace = (*first, *result.violation.trace)
-                return _followed(session, result, result.violation, trace)
-            if result.stopped == "interrupt":
-                return SearchOutcome(session, result)
-    assert result is not None
-    return SearchOutcome(session, result)
-
-
-def _hopeless(
-    session: Session,
-    goal: Property,
-    quarry: SearchOptions,
-    first: tuple[Action, ...],
-    traitors: tuple[Corrupt, ...],
-    progress: Callable[[Progress], None],
-) -> Result:
-    """Search with these traitors for a run after which there is no hope for the goal."""
-    faults = replace(_faults(session, quarry, quarry.asks, traitors), timers=None)
-    copies = quarry.duplicates is None
-    with in_a_sentence(session, first):
-        world, before = _begun(session, [goal], first)
-        result = hopeless(world, goal, faults, quarry.bounds, copies=copies, progress=progress)
-        return _noted(result, before)
 
 
 def _followed(
@@ -407,13 +315,11 @@ def _followed(
     return found
 
 
-def _faults(
-    session: Session,
-    quarry: SearchOptions,
-    asks: Iterable[Ask],
-    traitors: tuple[Corrupt, ...],
-) -> Faults:
-    """Any of these may be asked once, at any time."""
+def _faults(session: Session, quarry: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
+    corrupt = {traitor.pid for traitor in traitors}
+    # Among "at most n traitors" is the run with none, and nobody forges anything in that one.
+    loyal = quarry.corrupt and not (corrupt or session.world.corrupt)
+    forgeries = 0 if loyal else quarry.forgeries
     recoveries, time = quarry.recoveries, session.world.time
     if recoveries is None:
         recoveries = total(quarry.crashes) if session.world.rules.model.recovery else 0
@@ -424,10 +330,9 @@ def _faults(
         crashes=quarry.crashes,
         recoveries=recoveries,
         timers=quarry.timers if time is None else None,  # where there is time, that is the bound
-        crash_points=EVERY_POINT,
-        extra=tuple(asks),
-        forgeries=quarry.forgeries,
-        forgeable=forgeable(session, traitors) if quarry.forgeries != 0 else (),
+        extra=tuple(ask for ask in quarry.asks if ask.pid not in corrupt),
+        forgeries=forgeries,
+        forgeable=forgeable(session, traitors) if forgeries != 0 else (),
         drifts=quarry.drifts,
         until=until,
         grain=quarry.grain,

@@ -8,10 +8,8 @@ from dataclasses import dataclass
 from playground.core import Action, Ask
 from playground.core.crash_bounds import Crashes
 from playground.protocol import Instant, Map, Pid
+from playground.search.faults import HORIZON as HORIZON
 from playground.search.result import Bounds
-
-HORIZON = Instant(30)
-"""So much time passes, at most, if nobody says."""
 
 
 @dataclass(frozen=True)
@@ -28,7 +26,7 @@ class SearchOptions:
     timers       how many times any timer fires; None: any number of times
     forgeries    how many messages are forged; None: any number
     exact        leave out no step, also none that no safety property can miss
-    corrupt      how many nodes are traitors, any of them, or how many of each role; or their names
+    corrupt      at most how many nodes are traitors, in all or of each role; or their names
     horizon      in timed worlds, how much time may pass; None: any amount
     grain        in timed worlds, a span that may pass at any time, also if nothing is due then
     drifts       in timed worlds, how often a clock may go at another rate

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from playground.core import Ask
 from playground.protocol import Property
 from playground.protocol.showpieces import Showpiece
-from playground.search.result import Bound, Progress, Result, Violation
+from playground.search.result import LOST, Bound, Progress, Result, Violation
 from playground.search.valency import Valence
 from playground.session.branch import Branch
 from playground.session.session import Session
@@ -112,7 +112,7 @@ def _steps(number: int) -> str:
 
 def _breaks(broken: Violation, steps: int) -> str:
     name, why = broken.property.name, broken.why()
-    if broken.property.kind == "eventually":
+    if broken.property.kind == "eventually" and broken.verdict != LOST:
         return f"{name} may never be reached, after {_steps(steps)}: {why}."
     return f"{name} breaks, after {_steps(steps)}: {why}."
 
@@ -151,6 +151,8 @@ def _nothing(session: Session, aim: SearchRequest, found: SearchOutcome) -> Sear
         head = f"No way was found to {what}: {_stopped(result)}."
     proof = ["This is complete: a proof within the bounds."] if result.complete else []
     grounds = [*proof, f"{_effort(result)}.", f"Bounds: {bounds}."]
+    if result.untried:
+        grounds += [*result.caveats(), "Fuzzing tries longer runs with every fault of the model."]
     if found.unforged:
         grounds.append(f"Never forged: {', '.join(found.unforged)}.")
     grounds += [f"Not promised, and broken: {b.property.name}." for b in found.given_up]

@@ -37,10 +37,12 @@ def choices(
 
 
 def _some(session: Session, pids: Sequence[Pid], number: int) -> Iterator[tuple[Pid, ...]]:
-    """All choices of so many traitors among these."""
+    """Yield every set of at most this many traitors, the largest first.  A traitor says only what
+    is forged, so it does not cover the behaviour of a loyal node."""
     if number > len(pids):
         raise BadInput(f"there are only {len(pids)} nodes, and not {number} traitors")
-    return combinations([p for p in pids if p not in session.world.corrupt], number)
+    loyal = [p for p in pids if p not in session.world.corrupt]
+    return chain.from_iterable(combinations(loyal, size) for size in range(number, -1, -1))
 
 
 def _silent(session: Session, pid: Pid) -> type:

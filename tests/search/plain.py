@@ -135,13 +135,13 @@ def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
                 yield Drop(envelope), left
             if left.drops:
                 yield Drop(envelope), _spend(left, drops=left.drops - 1)
-            if left.duplicates:
-                yield Duplicate(envelope), _spend(left, duplicates=left.duplicates - 1)
+        for envelope in dict.fromkeys(world.network) if left.duplicates else ():
+            yield Duplicate(envelope), _spend(left, duplicates=left.duplicates - 1)
     if left.crashes:
         for pid in world.rules.pids:
             if pid not in world.down:
                 yield Crash(pid), _spend(left, crashes=left.crashes - 1)
-                for k in range(left.crash_points):
+                for k in range(left.crash_points or 0):
                     if pid not in world.fuses:
                         yield Crash(pid, k), _spend(left, crashes=left.crashes - 1)
     if left.recoveries:

@@ -140,7 +140,7 @@ def test_nonsense_is_refused_with_a_sentence(faults: Faults, bounds: Bounds, sen
 
 
 def test_a_parameter_that_there_is_not_is_named() -> None:
-    with pytest.raises(SearchError, match="has no parameter acceptor; it has proposers, acceptors"):
+    with pytest.raises(SearchError, match="'acceptor'; did you mean acceptors"):
         search(paxos, setup={"acceptor": 3})
 
 

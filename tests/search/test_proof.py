@@ -10,7 +10,7 @@ import pytest
 from docs import bugs
 from playground.catalog.searched import searched
 from playground.protocol import Instant, Property, Role
-from playground.search import Bounds, Faults, search
+from playground.search import Bounds, Faults, driver, search
 from playground.search.exhaustive import breadth_first
 from playground.search.packed.behaviour import Behaviour
 from playground.search.packed.networks import Widths
@@ -127,7 +127,7 @@ SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 @pytest.mark.parametrize("name", [slow_unless(row.states < 45, n) for n, row in SMALL.items()])
 def test_the_exact_search_says_the_same_of_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
-    monkeypatch.setattr(find, "EVERY_POINT", 4)  # the exact search has states for each of them
+    monkeypatch.setattr(driver, "EVERY_POINT", 4)  # the exact search has states for each of them
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
     assert usual["violation"] is exact["violation"] is None
     assert {*usual["never_reached"]} <= {*exact["never_reached"]}
@@ -150,7 +150,7 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
     monkeypatch.setattr(prover, "HEAD_START", 500_000)
     assert bugs.searched(row.protocol, row.bug, row.property, row.options).steps == row.steps
     if row in SIMPLEST:
-        monkeypatch.setattr(find, "EVERY_POINT", 9)
+        monkeypatch.setattr(driver, "EVERY_POINT", 9)
         exact = bugs.searched(row.protocol, row.bug, row.property, f"{row.options} --exact")
         assert exact.steps is not None
 

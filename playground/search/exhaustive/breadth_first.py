@@ -140,10 +140,11 @@ class Search:
                 raise
             fresh = new[checked:]
             checked = len(new)
+            # A counter that has overflowed would corrupt its neighbour in the next step.
             if (guard := space.network.guard) and any(map(guard.__and__, fresh)):
                 raise Overflow("copies")
             self.frontier = len(level) - at - len(part) + len(new)
-            self.broken = self.checks.steps(part) or self.checks.worlds(fresh)
+            self.broken = self.check(part, fresh)
             if self.broken is None:
                 self.look_around()
             if self.broken is not None or self.stopped is not None:
@@ -151,6 +152,10 @@ class Search:
                 return len(new)
         self.level = new
         return len(new)
+
+    def check(self, expanded: list[int], new: list[int]) -> Broken | None:
+        """Check every step from the expanded worlds, even to a known world, and the new ones."""
+        return self.checks.steps(expanded) or self.checks.worlds(new)
 
     def _images(self, world: int) -> list[int]:
         """The world under other names.  There may be so many that one chunk takes too long."""

@@ -53,7 +53,8 @@ def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
 
 def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
     """The lines of code of the roles that no reaction runs; none if there are too many to try."""
-    if behaviour.calls > (FEW if hurried else MANY):
+    searches = (*behaviour.earlier, behaviour)
+    if sum(each.calls for each in searches) > (FEW if hurried else MANY):
         return ()
     codes = {code: role for role in _roles(behaviour) for code in _codes(role)}
     ran: dict[CodeType, set[int]] = {code: set() for code in codes}
@@ -68,7 +69,8 @@ def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
     before = sys.gettrace()
     sys.settrace(trace)
     try:
-        behaviour.rerun()
+        for each in searches:
+            each.rerun()
     finally:
         sys.settrace(before)
     return tuple(line for code, lines in ran.items() if lines for line in _missing(code, lines))

@@ -109,7 +109,15 @@ def _searched(
     while True:
         try:
             space = GoalSpace(behaviour, replace(faults, extra=()), copies, widths, most_down)
-            return _Search(space, goal, initial, bounds, progress, clock).run()
+            result = _Search(space, goal, initial, bounds, progress, clock).run()
+            if not (result.complete and result.shifted):
+                return result
+            # Merging shifted worlds is wrong if a round is compared with a limit, so look for one.
+            further = replace(bounds, states=2 * result.states + FEW)
+            plain = _Search(space, goal, initial, further, progress, clock)
+            plain.merges = False
+            again = plain.run()
+            return again if again.stopped in (None, "interrupt") else result
         except Overflow as overflow:
             widths = widths.wider(str(overflow))
 
@@ -118,6 +126,7 @@ class _Search(Search):
     """Every world up to the goal, and then which of them lead there."""
 
     space: GoalSpace
+    merges = True
 
     def __init__(
         self,
@@ -145,7 +154,7 @@ class _Search(Search):
     def explore(self) -> None:
         super().explore()
         self.cycle = self.shifts.cycle(self.seen, self.hopeful)
-        self.hopeful.update(self.level)
+        self.hopeful.update(self.level)  # unexplored worlds may lead to the goal
         if (doomed := self._first_without_hope()) is not None:
             self.broken = Broken(self.goal, BLOCKED, doomed)
 
@@ -156,7 +165,7 @@ class _Search(Search):
         if (spans := self.space.spans) is not None:
             self.hopeful.update(world for world in level if spans.beyond(world))
         unsettled = [world for world in level if world not in beyond]
-        new = super()._expand(self.shifts.new(unsettled, self.depth))
+        new = super()._expand(self.shifts.new(unsettled, self.depth) if self.merges else unsettled)
         if not self.depth:
             crashed = [world for world in self.initial if world not in self.seen]
             self.seen |= dict.fromkeys(crashed)

@@ -127,6 +127,7 @@ class Behaviour:
         self._rules = replace_record(start.rules, model=roomy, observed=heard)
         self._ids = [Numbering() for _ in self.pids]
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
+        self.earlier: list[Behaviour] = []  # of the same search with other traitors, for coverage
         self.collisions = Collisions()
         self.collisions.check(start.network)
         self._calls = [0 for _ in self.pids]
@@ -291,9 +292,9 @@ class Behaviour:
         attentive = sampled or i not in self._forgetful
         if isinstance(action, CALLS):
             self._calls[i] += 1
-            if sampled if self._trusting else attentive:
-                if not self._repeats(i, state, action, now, node_steps):
-                    raise SearchError(two_faced(self.pids[i], state.role, _event(action)))
+            twice = sampled if self._trusting else attentive
+            if twice and not self._repeats(i, state, action, now, node_steps):
+                raise SearchError(two_faced(self.pids[i], state.role, _event(action)))
         if attentive:
             self.note(node_steps)
         self.collisions.check(chain(sent, *facts[:-1], *told))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
 from functools import partial
 from typing import NamedTuple
 
@@ -16,6 +17,7 @@ from playground.core import (
     Envelope,
     Fire,
     Forge,
+    NotEnabled,
     Recover,
     SetClock,
     Tick,
@@ -33,6 +35,7 @@ from playground.search.packed.networks import Move, Situations, Steps, Table, Wi
 from playground.search.packed.rounds import round_moves
 from playground.search.packed.time_steps import TimeSteps
 from playground.search.stable_text import stable
+from playground.values import replace
 
 TOGETHER = 50_000
 """More pairs of situations than this are not remembered as pairs."""
@@ -380,6 +383,10 @@ class Space(Layout):
                     yield Move((Forge(wanted),), self._cost("forgeries"), (made,))
                 else:
                     yield from self._forged_now(i, bits, made, Forge(wanted))
+            elif self.counted:  # its receiver rejects a bad tag, but until then it is in flight
+                with suppress(NotEnabled):
+                    bad = forged(replace(self.start, spoken=spoken), wanted)
+                    yield Move((Forge(wanted),), self._cost("forgeries"), (bad,))
 
     def _forged_now(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
         """Yield the immediate arrivals of a forgery, which may leave a duplicate in flight."""

@@ -1,0 +1,134 @@
+"""The search as a library, for the tests of somebody's protocol."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from functools import partial
+from importlib import import_module
+from time import monotonic
+from types import ModuleType
+from typing import Any
+
+from playground.catalog.catalog import ProtocolFile
+from playground.core import World, begin
+from playground.core.programs import client
+from playground.protocol import Ask, Layers, Map, Property
+from playground.protocol.setups import Below
+from playground.search.driver import Driver, Start
+from playground.search.errors import SearchError
+from playground.search.faults import Faults
+from playground.search.result import Bounds, Progress, Result
+from playground.session.session import Session
+from playground.session.verdicts import promised
+from playground.session_search.traitors import forgeable
+from playground.text.errors import BadInput
+
+
+def search(
+    start: World | ModuleType,
+    properties: Iterable[Property] | None = None,
+    faults: Faults | None = None,
+    bounds: Bounds = Bounds(seconds=60),
+    *,
+    setup: Mapping[str, Any] = Map(),
+    asks: Iterable[Ask] | None = None,
+    exact: bool = False,
+    copies: bool = False,
+    symmetry: str = "",
+    fast: bool = False,
+    walks: int = 0,
+    seed: int = 0,
+    cluster: str = "",
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> Result:
+    """Try everything that may happen, from a world or from the set-up of a protocol:
+
+        from playground.search import Faults, search
+        from protocols.consensus import paxos
+
+        def test_paxos() -> None:
+            search(paxos, faults=Faults(crashes=1, timers=1), setup={"acceptors": 2}).check()
+
+    start       a protocol's module, or a world that observes what the properties see
+    properties  all of the module's if there are none given.  Goals that are singled out are
+                searched for dead ends and livelocks, as with `--property`
+    faults      by default one timer may fire, and nothing else goes wrong; crashes also happen in
+                the middle of a step, unless `crash_points` is set
+    setup       arguments of the module's setup(), and `bug`; for layers the module that they come
+                from, or its name
+    asks        what may be asked, once each and at any time; else the module's workload
+    exact       leave out no step, also none that no safety property can miss
+    copies      links duplicate: whatever was sent may arrive any number of times
+    symmetry    a role whose nodes are interchangeable (not for walks)
+    fast        on arrays, if the model fits; it needs numpy (the extra `fast`)
+    walks       so many random walks instead of everything
+    cluster     the address of a Dask scheduler, whose workers search; they must be able to import
+                the protocol, and the properties must stand at the top of a module.  It needs the
+                extra `cluster`
+
+    Raises SearchError for what makes no sense, and Raised if a handler does: it holds the run.
+    """
+    faults = Faults(timers=1) if faults is None else faults
+    named, liveness = properties is not None, False
+    checked = tuple(properties or ())
+    if isinstance(start, ModuleType):
+        protocol = _Imported(start.__name__, start)
+        checked = checked if named else protocol.properties
+        goals_only = all(p.kind == "eventually" for p in checked)
+        liveness = named and (goals_only or any(p not in checked for p in protocol.properties))
+        try:
+            nodes = protocol.setup(setup)
+            asks = protocol.workload(nodes) if asks is None else asks
+            world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
+            if faults.forgeries != 0 and not faults.forgeable:
+                faults = replace(faults, forgeable=forgeable(Session(protocol, setup)))
+        except BadInput as error:
+            raise SearchError(str(error)) from error
+    else:
+        world = start
+    extra = tuple(client(*ask) for ask in asks or ())
+    first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
+    local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, fast, walks, seed)
+    with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
+        model = world.rules.model
+        return driver.verify(checked, liveness, lambda p: named or promised(model, p)).result
+
+
+@contextmanager
+def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Driver]:
+    """Connect the driver to the cluster at this address, if one is given."""
+    if not address:
+        yield driver
+        return
+    from playground.search.cluster.distribute import search as distribute
+    from playground.search.cluster.reach import reach
+
+    with reach(address, driver.symmetry, driver.fast) as cluster:
+        there = partial(distribute, cluster, homes=homes)
+        yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
+
+
+class _Imported(ProtocolFile):
+    """A protocol whose set-up comes from Python, and so may hold any value, modules included."""
+
+    def _argument(self, name: str, given: Any, kind: Any) -> Any:
+        if isinstance(given, str | list | dict) and kind not in (None, Any):
+            with suppress(BadInput):
+                read = super()._argument(name, given, kind)
+                return given if type(read) is type(given) else read
+        return given
+
+    def _below(self, layers: ModuleType | Layers | str) -> Below:
+        if isinstance(layers, ModuleType):
+            module, name = layers, layers.__name__
+        else:
+            name = layers.protocol if isinstance(layers, Layers) else layers
+            root = self.module.__name__.partition(".")[0]
+            try:  # a package of protocols need not be registered with the catalog
+                module = import_module(f"{root}.{name.replace('/', '.')}")
+            except ModuleNotFoundError:
+                return super()._below(layers)
+        below = _Imported(name, module)
+        return Below(name, below.parameters, below.setup)
