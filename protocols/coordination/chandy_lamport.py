@@ -215,7 +215,7 @@ def conserved(system: System) -> Verdict:
     return True
 
 
-@eventually(sees=[recorded, begun])
+@eventually(sees=[recorded, begun], lasting=False)
 def finished(system: System) -> Verdict:
     """Every snapshot that was begun is complete."""
     started = {pid for pid, _ in system.seen(begun)}

@@ -46,7 +46,7 @@ def test_most_runs_are_short() -> None:
 def test_nothing_breaks_in_one_round_with_a_crash_in_it() -> None:
     faults = Faults(crashes=1, recoveries=0, timers=0)
     result = search(BEN_OR.module, faults=faults, setup={"rounds": 1})
-    assert (result.complete, result.violation, result.states) == (True, None, 13_440)
+    assert (result.complete, result.violation, result.states) == (True, None, 19_980)
 
 
 @pytest.mark.slow

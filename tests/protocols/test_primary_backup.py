@@ -26,7 +26,7 @@ CRASH = Faults(crashes=1, crash_points=9, until=Instant(16))
 @pytest.mark.parametrize(
     ("options", "states"),
     [
-        pytest.param({"n": 2}, 1237, id="a detector"),
+        pytest.param({"n": 2}, 1_272, id="a detector"),
         pytest.param({"n": 2, "lease": 10}, 28_919, id="a lease", marks=pytest.mark.slow),
     ],
 )

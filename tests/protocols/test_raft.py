@@ -31,7 +31,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
     ("asks", "options", "faults", "states"),
     [
         pytest.param([A], {}, Faults(timers=1), 2834, id="one leader"),
-        pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 7054, id="two terms and a crash"),
+        pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 7_937, id="two terms and a crash"),
         pytest.param([A], {"n": 2, "prevote": True}, Faults(timers=2), 914, id="pre-vote"),
         pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 9582,
                      id="pre-vote and a crash", marks=pytest.mark.slow),

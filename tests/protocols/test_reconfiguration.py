@@ -53,7 +53,7 @@ def test_no_run_with_a_crash_breaks_a_property() -> None:
     asks = [*RIVALS, ("p1", change("p2"))]
     found = search(reconfiguration, None, faults, setup=setup, asks=asks)
     found.check()
-    assert found.states == 4353
+    assert found.states == 4_385
 
 
 def test_the_old_acceptors_are_not_needed_any_more() -> None:

@@ -33,7 +33,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
         pytest.param([LEADS, ADD], {"clients": 1}, Faults(timers=1), 2636, id="one request"),
         pytest.param([LEADS, ADD, ("c2", Call("read"))], {"n": 2}, Faults(timers=1), 5399,
                      id="a read beside a write"),
-        pytest.param([LEADS, ADD], {"n": 2, "clients": 1}, CRASH, 1199, id="one crash"),
+        pytest.param([LEADS, ADD], {"n": 2, "clients": 1}, CRASH, 1_217, id="one crash"),
         pytest.param([LEADS, ("p2", Appoint("p2")), ADD], {"n": 2, "clients": 1}, Faults(timers=1),
                      1723, id="two leaders"),
     ],

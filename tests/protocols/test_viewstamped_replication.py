@@ -29,7 +29,7 @@ A: tuple[str, Input] = ("p1", Submit("A"))
     [
         pytest.param([A], Faults(timers=1), 16_421, id="a change of view"),
         pytest.param(
-            [A], Faults(timers=0, crashes=1, recoveries=1, crash_points=9), 435, id="a recovery"
+            [A], Faults(timers=0, crashes=1, recoveries=1, crash_points=9), 436, id="a recovery"
         ),
         pytest.param([A, ("p1", Submit("B"))], Faults(timers=0), 1413, id="two commands"),
     ],

@@ -100,7 +100,7 @@ def missed(seed):
 
 
 @pytest.mark.parametrize(
-    "seeds", [range(40), pytest.param(range(40, 400), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(50), pytest.param(range(50, 400), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_a_complete_search_misses_no_state_that_the_core_reaches(seeds):
     complete = {seed: runs for seed in seeds if (runs := missed(seed)) is not None}

@@ -36,13 +36,13 @@ def at_once(monkeypatch):
 
 def space_of(monkeypatch, name, setup, options):
     """The worlds that `playground search` would try."""
-    run, spaces, real = session(name, setup), [], find.run
+    run, spaces, real = session(name, setup), [], driver.run
 
     def note(world, properties, faults, *_, **__):
         spaces.append(Space(Behaviour(world), faults, widths=Widths(16, 16, 4)))
         return real(world, (), faults, Bounds(depth=0))
 
-    monkeypatch.setattr(find, "run", note)
+    monkeypatch.setattr(driver, "run", note)
     find.hunt(run, replace(options, asks=asks(run)))
     return spaces[0]
 
@@ -127,7 +127,6 @@ SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 @pytest.mark.parametrize("name", [slow_unless(row.states < 45, n) for n, row in SMALL.items()])
 def test_the_exact_search_says_the_same_of_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
-    monkeypatch.setattr(driver, "EVERY_POINT", 4)  # the exact search has states for each of them
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
     assert usual["violation"] is exact["violation"] is None
     assert {*usual["never_reached"]} <= {*exact["never_reached"]}
@@ -150,7 +149,6 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
     monkeypatch.setattr(prover, "HEAD_START", 500_000)
     assert bugs.searched(row.protocol, row.bug, row.property, row.options).steps == row.steps
     if row in SIMPLEST:
-        monkeypatch.setattr(driver, "EVERY_POINT", 9)
         exact = bugs.searched(row.protocol, row.bug, row.property, f"{row.options} --exact")
         assert exact.steps is not None
 

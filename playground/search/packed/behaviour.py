@@ -33,7 +33,7 @@ from playground.core.step import delivery_steps, ignores
 from playground.core.world import Program
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
 from playground.protocol.channels import Arrived, opened
-from playground.protocol.events import Indicate, Request
+from playground.protocol.events import Indicate, Request, Send
 from playground.protocol.observations import NodeStep, Observation, Trace
 from playground.protocol.roles import stack
 from playground.search.errors import Raised, SearchError
@@ -129,7 +129,7 @@ class Behaviour:
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self.earlier: list[Behaviour] = []  # of the same search with other traitors, for coverage
         self.collisions = Collisions()
-        self.collisions.check(start.network)
+        self.collisions.check(e.message for e in start.network)
         self._calls = [0 for _ in self.pids]
         self.effective: set[tuple[type[Role], type[Event]]] = set()
         self.forged: set[type[Message]] = set()
@@ -297,7 +297,9 @@ class Behaviour:
                 raise SearchError(two_faced(self.pids[i], state.role, _event(action)))
         if attentive:
             self.note(node_steps)
-        self.collisions.check(chain(sent, *facts[:-1], *told))
+        # The network has already merged equal messages of one step, so look at the effects.
+        sends = [e.message for h in node_steps for e in h.effects if type(e) is Send]
+        self.collisions.check(chain(sends, *facts[:-1], *told))
         return Reaction(
             self.body_id(i, after),
             None if facts == self.no_facts else facts,

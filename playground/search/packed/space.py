@@ -88,7 +88,7 @@ class Space(Layout):
         everywhere = sum(f.mask for f in self.budgets.values())
         self.forgeries = [forgery(self.start, e) for e in faults.forgeable if faults.forgeries != 0]
         self._lies = [[f for f in self.forgeries if f.made.dst == pid] for pid in self.pids]
-        behaviour.collisions.check((*faults.extra, *(f.made for f in self.forgeries)))
+        behaviour.collisions.check((*faults.extra, *(f.made.message for f in self.forgeries)))
         # Moves are cached by these bits and the inbox, so they must depend on no others.
         self._own = [
             self.bodies[i].mask
