@@ -205,7 +205,7 @@ def same_payments(system: System) -> Verdict:
     return at_most_one_per("slot", "has paid out", paid)
 
 
-payments = trace(PayIn, PayOut, PaidOut, Refused)
+payments = trace(PaidIn, PayOut, PaidOut, Refused)
 
 
 @always("MX.S3", sees=[payments])
@@ -215,7 +215,7 @@ def own_money(system: System) -> Verdict:
     wanted, own, waiting = 0, Counter[Pid](), Counter[Pid]()
     for pid, event in system.told(payments):
         match event:
-            case PayIn(amount) if not waiting[pid]:  # else it may have come too late
+            case PaidIn(amount) if not waiting[pid]:  # else it may have come too late
                 own[pid] += amount
             case PayOut(amount):
                 wanted += amount

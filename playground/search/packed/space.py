@@ -34,7 +34,6 @@ from playground.search.packed.layout import Layout
 from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
 from playground.search.packed.rounds import round_moves
 from playground.search.packed.time_steps import TimeSteps
-from playground.search.stable_text import stable
 from playground.values import replace
 
 TOGETHER = 50_000
@@ -56,8 +55,6 @@ class Space(Layout):
     exact    every action of the core is a step of its own.  Else a crash in the middle of a step is
              one step with it; so is the arrival of a copy or a forgery; and what no safety property
              can miss is left out: arrivals without effect, and losses (what is lost never arrives)
-    ordered  steps come in an order that does not depend on what was found before: that of the texts
-             of their actions
     patient  what arrives without effect, or never, is not left out: others wait for it, on a link
              that keeps its order, or at the end of a round; or a goal needs it
     """
@@ -69,16 +66,13 @@ class Space(Layout):
         exact: bool = False,
         copies: bool = False,
         widths: Widths = Widths(),
-        ordered: bool = False,
         goal: bool = False,
     ) -> None:
         super().__init__(behaviour, faults, copies, widths, goal)
         self.exact = exact
-        self.ordered = ordered
         # Setting a crash point in advance takes a state for each, so their number must be bounded.
         self._presets = exact and faults.crash_points != EVERY_POINT
         self._parts: dict[tuple[int, int], _Parts] = {}
-        self._texts: dict[tuple[Action, ...], str] = {}
         model = self.start.rules.model
         self.patient = exact or self.fifo or self.missed or self.counted
         self.spans = TimeSteps(self) if self.timed else None
@@ -121,10 +115,7 @@ class Space(Layout):
 
     def regroup(self, states: int) -> None:
         """Nodes with few situations are looked up together, which is faster than one by one, once
-        so many states are known that each pair of situations comes up again and again.  Where
-        steps are ordered, nodes stay in their order."""
-        if self.ordered:
-            return
+        so many states are known that each pair of situations comes up again and again."""
         tame = [group for group in self._groups if self._improvising.isdisjoint(group[0])]
         if len(tame) < 2:
             return
@@ -174,7 +165,7 @@ class Space(Layout):
         return self.network.after(world, self.network.compile(move))
 
     def _consequences(self, i: int) -> Callable[[int], Steps]:
-        if self.fifo or self.capacity or self.ordered or i in self._improvising:
+        if self.fifo or self.capacity or i in self._improvising:
             return lambda bits: self._compiled(self.local_moves(i, bits))
         return partial(self._assembled, i)
 
@@ -214,15 +205,7 @@ class Space(Layout):
         return self._compiled(self.common_moves(world))
 
     def _compiled(self, moves: Iterable[Move]) -> Steps:
-        if self.ordered:
-            moves = sorted(moves, key=lambda move: self._text(move.actions))
         return tuple([self.network.compile(move) for move in moves])
-
-    def _text(self, actions: tuple[Action, ...]) -> str:
-        found = self._texts.get(actions)
-        if found is None:
-            found = self._texts[actions] = stable(actions)
-        return found
 
     def local_moves(self, i: int, bits: int) -> Iterator[Move]:
         """All that may happen to a node next."""
