@@ -81,7 +81,7 @@ async def test_what_a_message_would_do_is_shown_before_it_is_done() -> None:
         text = d.text()
         assert "what m7 would do · a1 · Acceptor.accept" in text
         assert "→ sends Accepted (1,p1) A to p1" in text
-        await d.press("tab", "M")
+        await d.press("tab", "tab", "M")
         assert "▸     self.accepted = (n, value)" in d.text()
 
 
