@@ -8,8 +8,9 @@ from textual.app import App
 from textual.screen import ModalScreen
 from textual.timer import Timer
 
-from playground.core import CannotStep
+from playground.core import CannotStep, Fire, Tick
 from playground.session.state import State
+from playground.session.transitions import SessionAction
 from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
 from playground.tui.gestures.part import Part
@@ -23,6 +24,13 @@ SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
 
 FRAMES = 20
 """How often in a second the screen is drawn while it runs, at most."""
+
+UNITS_PER_STEP = 2
+"""Nominal time that may pass in the real time of one step.  Without a limit, an isolated node would
+resend at every step and bury the queue."""
+
+LONGEST_WAIT = 15
+"""Steps' worth of real time that a timer is delayed at most."""
 
 WAITING = 3
 """Writes that may wait for the terminal before another frame: about a frame."""
@@ -47,6 +55,7 @@ class AutoRun(Part):
         super().__init__(play)
         self._ticking: Timer | None = None
         self._speed = SPEEDS.index(5)
+        self._ahead = 0.0  # steps by which nominal time is ahead of real time
         self._idle: State | None = None  # in which this run found nothing to do
         self._reached: State | None = None  # by the last tick of this run
 
@@ -63,7 +72,7 @@ class AutoRun(Part):
 
     def step(self) -> None:
         """Take one step of the live schedule, or say why there is none."""
-        if self._can_step():
+        if self._next() is not None:
             self.play.commands.act(c.RunCommand("live", 1))
         else:
             self.explain_idle()
@@ -73,16 +82,16 @@ class AutoRun(Part):
         why = why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
         self.play.notice(why, wrong=False)
 
-    def _can_step(self) -> bool:
+    def _next(self) -> SessionAction | None:
         session = self.play.game.session
         try:
-            return session.schedule(c.RunCommand("live", 1)).next(session.state) is not None
-        except CannotStep:  # a handler fails, which taking the step reports
-            return True
+            return session.schedule(c.RunCommand("live", 1)).next(session.state)
+        except CannotStep:  # the next round fails in a handler, which taking the step reports
+            return Tick()
 
     def run_or_pause(self) -> None:
         if self._ticking is None:
-            self._reached = self._idle = None
+            self._reached, self._idle, self._ahead = None, None, 0
             self._start()
         else:
             self.pause()
@@ -112,7 +121,11 @@ class AutoRun(Part):
         app = self.play.app
         if not self.moving or unsent(app) > WAITING or isinstance(app.screen, ModalScreen):
             return
-        if not self._can_step():
+        steps, action = max(1, SPEEDS[self._speed] // FRAMES), self._next()
+        self._ahead = max(0, self._ahead - steps)
+        if self._ahead and isinstance(action, Fire):
+            return
+        if action is None:
             self._idle = self.play.game.session.state
             self.play.sync(self.play.since)
             self.explain_idle()
@@ -120,12 +133,13 @@ class AutoRun(Part):
         if self._idle is not None:
             self._idle = None
             app.clear_notifications()  # the nodes are no longer waiting
-        broken = len(self.play.game.session.state.broken)
-        steps = max(1, SPEEDS[self._speed] // FRAMES)
+        before = self.play.game.session.state
         command = c.RunCommand("live", steps)
-        wrong = self.play.commands.do(command, self.play.game.session.state is self._reached)
+        wrong = self.play.commands.do(command, before is self._reached)
         self._reached = self.play.game.session.state
-        if wrong or len(self.play.game.session.state.broken) > broken:
+        passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
+        self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)
+        if wrong or len(self._reached.broken) > len(before.broken):
             self.pause()
             self.play.notice(wrong or "paused: a property is violated")
             self.play.sync()
