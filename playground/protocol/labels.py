@@ -10,7 +10,6 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from fractions import Fraction
-from inspect import isclass
 from string import Formatter
 from typing import Any, TypeVar
 
@@ -62,7 +61,8 @@ def label_as(kind: type[T], label: str | Callable[[T], str]) -> None:
     `label` is a template over its fields, such as "term {term} · commit {commit}", or a function
     of the value.  The label of an event follows its class name; that of a record replaces it.
     """
-    names = names_of(kind) if isclass(kind) else None
+    given: Any = kind  # protocol files need not be type-checked
+    names = names_of(kind) if isinstance(given, type) else None
     if names is None:
         raise TypeError(f"label_as() needs a message or record class, not {kind!r}")
     if isinstance(label, str):

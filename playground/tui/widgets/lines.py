@@ -21,12 +21,12 @@ from textual.geometry import Region, Size
 from textual.strip import Strip
 from textual.widget import Widget
 
+from playground.text.elision import elide
 from playground.text.styled_text import (
     LINK,
     TAGS,
     Cell,
     Line,
-    clip,
     line,
     spread,
     visible,
@@ -241,7 +241,7 @@ class Lines(Scrolling):
             told = line((text, "focus" if upper and self.has_focus else "dim"))
             blank = spread(told, (), room) if upper else spread((), told, room)
             return line(self._side, " ", *blank, "  ")
-        text = clip(f" {text} ", room) if text else ""
+        text = f" {elide(text, room - 2)} " if text and room > 2 else ""
         rule = "─" * (room - width(text))
         if upper:
             return line(("╭─", tag), (text, "title"), (f"{rule}─╮", tag))
