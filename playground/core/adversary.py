@@ -7,7 +7,7 @@ from playground.core.network import Envelope
 from playground.core.world import World
 from playground.protocol import Pid, Role
 from playground.protocol.crypto import Tagged, needed, seal
-from playground.protocol.roles import taker, turned
+from playground.protocol.roles import outspoken, taker, turned
 from playground.values import replace, text
 
 
@@ -39,4 +39,12 @@ def corrupted(world: World, pid: Pid, strategy: type[Role] | None) -> World:
     if strategy is not None:
         node = turned(node, strategy)
     nodes = world.nodes | {pid: node}
-    return replace(world, nodes=nodes, corrupt=world.corrupt | {pid})
+    tampered = world.tampered or may_lie(world.nodes[pid], strategy)
+    return replace(world, nodes=nodes, corrupt=world.corrupt | {pid}, tampered=tampered)
+
+
+def may_lie(node: Role, strategy: type[Role] | None) -> bool:
+    """Does the strategy do more than silence the node, towards some others or all?"""
+    if strategy is None or outspoken(strategy) is outspoken(type(node)):
+        return False
+    return bool(strategy.handlers or strategy.layers)

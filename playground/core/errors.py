@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import sys
-
 from playground.protocol import Event, Pid
+from playground.protocol.containment import location
+from playground.values import Record
 
 
 class CannotStep(Exception):
@@ -26,6 +26,18 @@ class HandlerFailed(CannotStep):
         self.cause = cause
 
 
+class Discarded(Record):
+    """Takes the place of HandlerFailed in a tampered run.  The event of a recovery is None."""
+
+    pid: Pid
+    event: Event | None
+    reason: str
+
+    def __str__(self) -> str:
+        what = "its recovery" if self.event is None else type(self.event).__name__
+        return f"{self.pid} cannot handle {what} after tampering: {self.reason}"
+
+
 class PropertyFailed(CannotStep):
     """The check of a property raised; `__cause__` is what it raised."""
 
@@ -45,11 +57,5 @@ def _said(cause: BaseException) -> str:
 
 
 def _where(cause: BaseException) -> str:
-    """The line of the innermost frame in a protocol's file."""
-    where, frame = "", cause.__traceback__
-    while frame is not None:
-        package = str(frame.tb_frame.f_globals.get("__name__")).partition(".")[0]
-        if package != "playground" and package not in sys.stdlib_module_names:
-            where = f" ({frame.tb_frame.f_code.co_filename}:{frame.tb_lineno})"
-        frame = frame.tb_next
-    return where
+    where = location(cause)
+    return f" ({where})" if where else ""

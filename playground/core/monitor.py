@@ -129,12 +129,13 @@ class _Nodes(Sequence[R]):
 class _Watched:
     """A world that notes which roles a property looks at."""
 
-    __slots__ = ("_read", "_sees", "_world")
+    __slots__ = ("_read", "_sees", "_world", "tampered")
 
     def __init__(
         self, world: WorldView, read: set[type[Role]], sees: tuple[Observation[Any], ...]
     ) -> None:
         self._world = world
+        self.tampered = world.tampered
         self._read = read
         self._sees = sees
 
@@ -198,7 +199,7 @@ class Monitor:
     def judge(self, before: WorldView, after: WorldView, change: Change) -> Verdicts:
         verdicts = []
         for watch in self._watches:
-            if watch.role is not None and not change.moved:
+            if watch.role is not None and not (change.moved or after.tampered):
                 verdict = watch.ask_nodes(change.nodes, watch.role)
             else:
                 verdict = watch.ask_again(before, after, change)
@@ -212,6 +213,8 @@ def measured(measure: Measure, world: WorldView) -> tuple[Number, ...]:
     try:
         return measure(_Watched(world, set(), measure.sees))
     except Exception as error:  # whatever the code of somebody's protocol may raise
+        if world.tampered:
+            return ()
         raise MeasureFailed(measure.name, error) from error
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from functools import partial
 from typing import Any
 
 from playground.core.actions import (
@@ -29,7 +30,7 @@ from playground.core.adversary import corrupted, made
 from playground.core.choices import ONE, chosen, open_at, require_decided
 from playground.core.clocks import TRUE, Time
 from playground.core.enabled import barred
-from playground.core.errors import HandlerFailed, NotEnabled
+from playground.core.errors import Discarded, HandlerFailed, NotEnabled
 from playground.core.faults import (
     crashed,
     require_known,
@@ -40,7 +41,8 @@ from playground.core.faults import (
     without,
     without_timer,
 )
-from playground.core.layers import RECOVER, START, LayerCall, call_for, reaction
+from playground.core.handling import handled
+from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.programs import answered, asked
 from playground.core.room import require_room
@@ -57,14 +59,13 @@ from playground.protocol import (
     Signed,
 )
 from playground.protocol.channels import said
+from playground.protocol.containment import bounded, in_plain_words
 from playground.protocol.crypto import needed, unproved
 from playground.protocol.events import (
     CancelTimer,
     Choose,
     Crashed,
-    Effect,
     Path,
-    RestartTimer,
     Send,
     SetTimer,
     Write,
@@ -76,9 +77,6 @@ from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.roles import erased, taker, written
 from playground.values import Map, Record, replace
 
-ENDLESS = 1_000
-"""So many reactions of a node to itself can't be meant."""
-
 
 class Step(Record):
     """A world, and the steps of nodes that led to it, one for each reaction."""
@@ -88,6 +86,7 @@ class Step(Record):
     sent: tuple[Envelope, ...] = ()  # put on its way, in order, also if it was lost at once
     lost: tuple[Envelope, ...] = ()  # what a cut that drops swallowed
     rejected: Envelope | None = None  # its receiver saw that its tag was bad
+    discarded: tuple[Discarded, ...] = ()
 
 
 def begin(
@@ -151,10 +150,10 @@ def perform(world: World, action: Action) -> Step:
             return _put(world, envelope)
         case Forge(envelope):
             require_known(world, envelope.dst)
-            return _put(world, made(world, envelope))
+            return _inject(world, envelope)
         case Edit(envelope, message):
             rest = replace(world, network=world.network.take(envelope))
-            return _put(rest, made(world, replace(envelope, message=message)))
+            return _inject(rest, replace(envelope, message=message))
         case Crash(pid, None):
             require_up(world, pid)
             return Step(_down(world, pid, world.nodes[pid]))
@@ -194,7 +193,8 @@ def _tick(world: World) -> Step:
             heard = _react(result.world, pid, TickEvent())
             node_steps = result.node_steps + heard.node_steps
             sent, lost = result.sent + heard.sent, result.lost + heard.lost
-            result = Step(heard.world, node_steps, sent, lost)
+            discarded = result.discarded + heard.discarded
+            result = Step(heard.world, node_steps, sent, lost, discarded=discarded)
     return result
 
 
@@ -220,22 +220,6 @@ def _deliver(world: World, envelope: Envelope) -> Step:
     return _react(rest, envelope.dst, envelope.message, envelope.src, path=envelope.path)
 
 
-def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
-    """Is it certain that this message has no effect on a node without a clock, or on observers?"""
-    message = envelope.message
-    call = call_for(node, message, envelope.src, path=envelope.path)
-    if call is None:
-        return True
-    try:
-        done = _called(node, message, call, None)
-    except HandlerFailed:
-        return False
-    if done.effects or vars(done.after) != vars(node):
-        return False
-    nothing = NodeStep(node.pid, message, node, node, ())
-    return not any(o.grow(o.none, nothing) for o in observed)
-
-
 def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> Step:
     call = call_for(world.nodes[pid], event, *src, path=path)
     if call is None:  # nothing to do with this role: ignored
@@ -249,51 +233,19 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     if pid in world.fuses:
         return _burn(world, pid, event, call)
     clock = world.time.local(pid) if world.time else None
-    node_steps = _handled(before, event, call, clock)
-    return _apply(world, pid, node_steps[-1].after, node_steps)
-
-
-def delivery_steps(node: Role, envelope: Envelope) -> list[NodeStep]:
-    """Run the handlers for a message at a node without a clock, and apply none of the effects."""
-    call = call_for(node, envelope.message, envelope.src, path=envelope.path)
-    return [] if call is None else _handled(node, envelope.message, call, None)
-
-
-def _handled(
-    before: Role, event: Event | None, call: LayerCall, clock: Instant | None
-) -> list[NodeStep]:
-    pid = before.pid
-    last = _called(before, event, call, clock)
-    node_steps = [last]
-    local = _local(pid, last.effects)
-    for path, message in local:  # it grows as they are handled
-        if len(node_steps) > ENDLESS:
-            raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
-        own = call_for(last.after, message, pid, path=path)
-        if own is None:
-            continue
-        last = _called(last.after, message, own, clock)
-        node_steps.append(last)
-        local += _local(pid, last.effects)
-    return node_steps
-
-
-def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:
+    if not world.tampered:
+        node_steps = handled(before, event, call, clock)
+        return _apply(world, pid, node_steps[-1].after, node_steps)
+    # Papers do not validate messages, so a forged value may break any handler, now or much later.
+    # The event is used up and the step has no effect, as in a server that catches the exception.
     try:
-        after, effects = reaction(before, call, clock)
-    except (Exception, SystemExit) as error:
-        raise HandlerFailed(before.pid, event, error) from error
-    if silent_to := before._ignores:
-        effects = [e for e in effects if not (type(e) is Send and e.to in silent_to)]
-    if RestartTimer not in map(type, effects):
-        return NodeStep(before.pid, event, before, after, effects)
-    restarted = tuple(e.timer for e in effects if type(e) is RestartTimer)
-    effects = [e for e in effects if type(e) is not RestartTimer]
-    return NodeStep(before.pid, event, before, after, effects, restarted)
-
-
-def _local(pid: Pid, effects: Iterable[Effect]) -> list[tuple[Path, Message]]:
-    return [(e.path, e.message) for e in effects if type(e) is Send and e.to == pid]
+        node_steps = bounded(partial(handled, before, event, call, clock), (before, event))
+        return _apply(world, pid, node_steps[-1].after, node_steps)
+    except NotEnabled:
+        raise
+    except Exception as error:  # noqa: BLE001 - observers run the protocol's code, too
+        cause = error.cause if isinstance(error, HandlerFailed) else error
+        return Step(world, discarded=(Discarded(pid, event, in_plain_words(cause)),))
 
 
 def _takes(node: Role, asked: Input) -> Path:
@@ -400,7 +352,7 @@ def _burn(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         if not left:
             break
     cut_short = _apply(unlit, pid, disk, done)
-    return replace(cut_short, world=_down(cut_short.world, pid, disk))
+    return replace(cut_short, world=_down(cut_short.world, pid, disk), discarded=whole.discarded)
 
 
 def _down(world: World, pid: Pid, node: Role) -> World:
@@ -425,6 +377,12 @@ def _cut(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     world = replace(world, cuts=world.cuts | links)
     lost = tuple(e for e in world.network if swallowed(world, e))
     return Step(without(world, lost), lost=lost)
+
+
+def _inject(world: World, wanted: Envelope) -> Step:
+    """Put a forgery in flight.  One with a bad tag reaches no handler, so it excuses no failure."""
+    forgery = made(world, wanted)
+    return _put(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 
 
 def _put(world: World, envelope: Envelope) -> Step:

@@ -50,6 +50,7 @@ class WorldView:
     time: Time | None
     choosing: frozenset[Pid]
     programs: Map[Pid, Program]
+    tampered: bool
 
     def all(self, role: type[R]) -> Sequence[R]:
         found: list[R] = []
@@ -105,6 +106,7 @@ class World(WorldView, Record, cache_hash=True):
     spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
     choosing: frozenset[Pid] = frozenset()  # nodes that do nothing else before they have chosen
     programs: Map[Pid, Program] = Map()
+    tampered: bool = False  # a message was forged or edited, or a node follows a lying strategy
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         kind = messages.kind

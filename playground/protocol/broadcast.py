@@ -66,7 +66,7 @@ class Copy(NamedTuple):
     nth: int
 
     def __str__(self) -> str:
-        return self.m if self.nth == 1 else f"{self.m} (number {self.nth})"
+        return str(self.m) if self.nth == 1 else f"{self.m} (number {self.nth})"
 
 
 class Log(NamedTuple):

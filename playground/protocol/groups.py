@@ -114,7 +114,7 @@ def one_after_the_other(system: System) -> Verdict:
     for pid, mine in stays(system):
         for before, after in pairwise(mine):
             old, new = before.view.vid, after.view.vid
-            missed = [v for v in range(old + 1, new) if pid in members.get(v, ())]
+            missed = [v for v in members if old < v < new and pid in members[v]]
             if new <= old or missed:
                 return Clash(f"{pid} installed view {new} after view {old}")
     return True

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
+from itertools import pairwise
 from typing import Any
 
 from playground.protocol.display import describe, label_as
@@ -33,6 +34,9 @@ from playground.protocol.properties import (
 )
 from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
+
+LONG_GAP = 20
+"""Empty slots in a row from which a picture abridges them."""
 
 Slot = int
 Command = Any
@@ -104,7 +108,7 @@ def no_gaps(system: System) -> Verdict:
     for pid, commit in system.seen(commits):
         slots.setdefault(pid, set()).add(commit.slot)
     for pid, known in sorted(slots.items()):
-        if missing := set(range(1, max(known))) - known:
+        if missing := set(range(1, min(max(known), len(known) + 1))) - known:
             return Clash(f"{pid} commits slot {max(known)}, and not slot {min(missing)}")
     return True
 
@@ -147,7 +151,7 @@ def of_servers(system: System, table: Table, leaders: Iterable[str]) -> Table:
 def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Slot]) -> Table:
     """The logs of servers, one below the other.  What stands in a slot above `done` has a question
     mark, as it may still be replaced; what contradicts another server is marked."""
-    slots = range(1, 1 + max((slot for log in entries.values() for slot in log), default=1))
+    slots = _with_gaps({slot for log in entries.values() for slot in log} or {1})
     cells: dict[tuple[str, str], Cell] = {}
     for slot in slots:
         held = {pid: log[slot] for pid, log in entries.items() if slot in log}
@@ -158,6 +162,14 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
             tentative = Cell(f"{label} ?", "dim")
             cells[pid, str(slot)] = final if slot <= done[pid] else tentative
     return grid("slot", entries, map(str, slots), cells)
+
+
+def _with_gaps(used: set[Slot]) -> list[Slot]:
+    """Add the empty slots below those in use; of a long gap only the first and the last."""
+    slots = set(used)
+    for low, high in pairwise([0, *sorted(slot for slot in used if slot > 0)]):
+        slots.update(range(low + 1, high) if high - low <= LONG_GAP else (low + 1, high - 1))
+    return sorted(slots)
 
 
 def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None = None) -> Property:

@@ -9,6 +9,7 @@ from inspect import cleandoc
 from typing import Any, Literal, Protocol, TypeVar
 from warnings import warn
 
+from playground.protocol.containment import bounded, in_plain_words
 from playground.protocol.events import Pid
 from playground.protocol.model import EVERYTHING, TRUST, Assumption
 from playground.protocol.observations import F, InFlight, M, Observation, Trace
@@ -97,6 +98,15 @@ class Property:
         return replace(self, ids=ids, needs=self.needs if needs is None else frozenset(needs))
 
     def __call__(self, *systems: System) -> Verdict:
+        # `tampered` is no part of System, which users may implement in their tests.
+        if not getattr(systems[-1], "tampered", False):
+            return self._evaluate(systems)
+        try:
+            return bounded(lambda: self._evaluate(systems))
+        except Exception as error:  # noqa: BLE001 - a forged value may break any check
+            return Clash(f"tampering left a state that it cannot check: {in_plain_words(error)}")
+
+    def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:
             return _said(self.check(*systems))
         for nodes in _each(self.each, systems):

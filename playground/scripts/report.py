@@ -46,6 +46,7 @@ def event(e: StepRecord) -> dict[str, Any]:
         "src": e.src,
         "dst": e.dst or e.pid,
         "fields": fields(e.what) if e.what else {},
+        **({"discarded": e.note.removeprefix("discarded: ")} if e.discarded else {}),
     }
 
 

@@ -9,17 +9,18 @@ from functools import partial
 from time import monotonic
 from typing import Any, NamedTuple
 
-from playground.core import Action, World
+from playground.core import Action, Forge, World
 from playground.protocol import Instant, Property
 from playground.protocol.observations import NodeStep
 from playground.search.engine import run
-from playground.search.errors import Raised
+from playground.search.errors import PropertyRaised, Raised
 from playground.search.faults import EVERY_POINT, HORIZON, Faults
 from playground.search.limits import assumptions, sets_timers, untried
 from playground.search.liveness.goals import hopeless
 from playground.search.liveness.lost_goals import lost_goal
 from playground.search.result import Bounds, Progress, Result, Violation, together
 from playground.search.walk import walk
+from playground.values import replace as replace_record
 
 UNIT_STEPS = 50_000
 """States that are searched with a grain of 1 if the user gave none and no timer is ever set."""
@@ -27,6 +28,9 @@ UNIT_STEPS = 50_000
 LOST_NAMED, LOST_UNNAMED = 20_000, 2_000
 """States that are searched for a lasting goal that is lost again.  Beyond its goal a protocol may
 run for ever, so this search is capped."""
+
+HONEST_STATES = 50_000
+"""States without forgeries that are searched for an exception that is the author's bug."""
 
 
 class Start(NamedTuple):
@@ -68,6 +72,28 @@ class Driver:
     distribute: Callable[..., Any] | None = None
     workers: int = 0
     began: float = field(default_factory=monotonic)
+
+    def past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
+        """Put a question, and again if a forgery makes a handler or a property raise.
+
+        A packed state does not record whether its run has been tampered with, as that would double
+        the states.  So runs without forgeries are checked first, and then all count as tampered.
+        """
+        try:
+            return ask(self)
+        except (Raised, PropertyRaised) as error:
+            starts = list(self.starts())
+            honest = [*map(_without_forgeries, starts)]
+            trace = error.actions if isinstance(error, Raised) else ()
+            if honest == starts or (trace and Forge not in map(type, trace)):
+                raise
+        found = ask(
+            replace(self, starts=lambda: honest, bounds=_capped(self.bounds, HONEST_STATES))
+        )
+        if found.result.stopped == "interrupt":
+            return found
+        tampered = [s._replace(world=replace_record(s.world, tampered=True)) for s in starts]
+        return ask(replace(self, starts=lambda: tampered))
 
     def verify(
         self,
@@ -200,6 +226,11 @@ class Driver:
         if seconds is None or seconds < 0:  # the engine refuses a negative bound
             return self.bounds
         return replace(self.bounds, seconds=max(0.0, seconds - (monotonic() - self.began)))
+
+
+def _without_forgeries(start: Start) -> Start:
+    extra = tuple(action for action in start.faults.extra if not isinstance(action, Forge))
+    return start._replace(faults=replace(start.faults, forgeries=0, extra=extra))
 
 
 def _capped(bounds: Bounds, states: int) -> Bounds:

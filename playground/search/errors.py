@@ -24,6 +24,10 @@ class Raised(SearchError):
         self.actions: tuple[Action, ...] = ()
 
 
+class PropertyRaised(SearchError):
+    """The check of a property raised."""
+
+
 class Unlike(SearchError):
     """Two nodes that were taken for interchangeable do different things."""
 

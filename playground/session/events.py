@@ -129,9 +129,14 @@ class StepRecord(Record):
         return self.note.startswith("rejected")
 
     @property
+    def discarded(self) -> bool:
+        """Did a handler fail in a tampered run, so that its event had no effect?"""
+        return self.note.startswith("discarded")
+
+    @property
     def unheard(self) -> bool:
-        """Did a message arrive that no handler was run for?"""
-        return self.rejected or self.note == "ignored"
+        """Did a message arrive that was not handled?"""
+        return self.rejected or self.discarded or self.note == "ignored"
 
     @property
     def sends(self) -> str:
@@ -336,6 +341,8 @@ def _note(before: State, result: Transition) -> str:
         if step.rejected.genuine and author is not None:
             return f"rejected: bad tag ({auth}: nothing in it proves to {dst} what {author} said)"
         return f"rejected: bad tag ({auth}: whoever forged it holds no key of {src})"
+    if step.discarded:
+        return f"discarded: {'; '.join(map(str, step.discarded))}"
     if step.lost:
         down = isinstance(result.action, Tick | Elapse)
         how = "their receivers are down" if down else "across the cut"

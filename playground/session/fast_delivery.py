@@ -37,7 +37,7 @@ def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
     unusual = world.cuts or world.fuses or world.time or world.rules.model.auth in ("mac", "sig")
     model = world.rules.model
     shaped = model.capacity or model.graph or world.rules.memory
-    more = shaped or world.programs or moving(world.rules.observed)
+    more = shaped or world.tampered or world.programs or moving(world.rules.observed)
     ordered = not isinstance(world.network, Bag)
     return None if unusual or more or ordered else Stretch(state, monitor)
 
@@ -54,6 +54,7 @@ class _Stage(WorldView):
         "nodes",
         "programs",
         "rules",
+        "tampered",
         "time",
         "timers",
     )
@@ -61,7 +62,7 @@ class _Stage(WorldView):
     nodes: dict[Pid, Role]
 
     def __init__(self, world: WorldView) -> None:
-        self.programs = world.programs
+        self.programs, self.tampered = world.programs, world.tampered
         self.rules, self.nodes, self.timers = world.rules, dict(world.nodes), world.timers
         self.down, self.cuts, self.ghosts = world.down, world.cuts, world.ghosts
         self.corrupt, self.time, self.choosing = world.corrupt, world.time, world.choosing

@@ -24,6 +24,7 @@ class ClientRequest(Record):
     replies    the answer of each node that has given one
     crashed    its node crashed while it was pending
     abandoned  its client no longer waits for it
+    discarded  its handler failed in a tampered run
     """
 
     pid: Pid
@@ -32,6 +33,7 @@ class ClientRequest(Record):
     replies: PersistentMap[Pid, Output] = PersistentMap()
     crashed: bool = False
     abandoned: bool = False
+    discarded: bool = False
 
     @property
     def pending(self) -> bool:
@@ -68,6 +70,11 @@ def after_output(requests: Requests, pid: Pid, output: Output) -> Requests:
     for index in found:
         updated[index] = _answered(requests[index], pid, output)
     return tuple(updated)
+
+
+def after_discard(requests: Requests) -> Requests:
+    """Mark the newest request as one that its node could not handle."""
+    return (*requests[:-1], replace(requests[-1], abandoned=True, discarded=True))
 
 
 def after_crash(requests: Requests, crashed: Collection[Pid]) -> Requests:

@@ -35,7 +35,7 @@ from playground.protocol.detector import Oracle
 from playground.protocol.events import Emit, Send, Write
 from playground.protocol.observations import NodeStep
 from playground.session.nominal import NominalClock, reported
-from playground.session.requests import after_crash, after_input, after_output
+from playground.session.requests import after_crash, after_discard, after_input, after_output
 from playground.session.state import (
     BrokenProperty,
     Depth,
@@ -206,6 +206,8 @@ def _follow(
         case Ask(pid, asked) if not isinstance(asked, Oracle):  # a belief is no demand
             decided = ((node, first.output) for node, first in sorted(state.decisions.items()))
             requests = after_input(state.requests, pid, asked, decided)
+            if step.discarded:
+                requests = after_discard(requests)
             after = replace(after, asks=after.asks + 1, requests=requests)
         case Tick():  # in rounds a delay is a round, also for who hears nothing in it
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)

@@ -34,6 +34,7 @@ from playground.session.verdicts import Blame, blame, promised
 from playground.session_search.counterexample import follow, lines, scenario, told
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.search_options import SearchOptions
+from playground.session_search.second_pass import in_two_passes
 from playground.session_search.traitors import choices, forgeable, offers
 from playground.text.errors import BadInput
 from playground.values import replace as replace_record
@@ -55,6 +56,7 @@ class SearchOutcome:
     outside    the assumptions that it leaves
     blame      why the property broke
     unforged   kinds of messages that no traitor, or forger, ever made up, where there may be any
+    forging    the search had traitors or forgeries
     """
 
     session: Session
@@ -65,6 +67,7 @@ class SearchOutcome:
     outside: tuple[str, ...] = ()
     blame: Blame = Blame(False)
     unforged: tuple[str, ...] = ()
+    forging: bool = False
 
     @property
     def given_up(self) -> tuple[Violation, ...]:
@@ -129,14 +132,9 @@ class SearchOutcome:
             "assumed": list(result.assumed),
             **({} if result.odds is None else {"odds_of_a_miss": result.odds}),
             **({"cycle": result.cycle} if result.cycle else {}),
-            **({"never_forged": list(self.unforged)} if self.unforged else {}),
+            **({"never_forged": list(self.unforged)} if self.forging else {}),
             **({"not_promised": [_given_up(v) for v in self.given_up]} if self.given_up else {}),
         }
-
-
-def _unforged(result: Result, quarry: SearchOptions) -> tuple[str, ...]:
-    lying = quarry.forgeries != 0 or quarry.corrupt
-    return never_forged(result.behaviour) if lying and result.behaviour else ()
 
 
 def _given_up(broken: Violation) -> dict[str, Any]:
@@ -160,8 +158,14 @@ def hunt(
         _refuse_for_goals(quarry)
     named, model = bool(quarry.properties), session.world.rules.model
     with _driver(session, properties, quarry, progress) as driver:
-        found = driver.verify(properties, named, lambda p: named or promised(model, p))
-    return replace(_outcome(session, found), unforged=_unforged(found.result, quarry))
+        found = in_two_passes(
+            session,
+            driver,
+            lambda d: d.verify(properties, named, lambda p: named or promised(model, p)),
+        )
+    forging, behaviour = bool(quarry.forgeries != 0 or quarry.corrupt), found.result.behaviour
+    unforged = never_forged(behaviour) if forging and behaviour else ()
+    return replace(_outcome(session, found), unforged=unforged, forging=forging)
 
 
 def way_to(
@@ -180,7 +184,7 @@ def way_to(
         doc=f"{goal.name} is reached",
     )
     with _driver(session, (never,), quarry, progress) as driver:
-        found = driver.safety((never,))
+        found = in_two_passes(session, driver, lambda d: d.safety((never,)))
     return _outcome(session, found)
 
 
@@ -194,7 +198,12 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
         extra += map(Forge, forgeable(session))
     try:
         bounds = LYING_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
-        found = valency(session.world, Faults(timers=1, extra=tuple(extra)), bounds)
+        world = (
+            replace_record(session.world, tampered=True)
+            if Forge in map(type, extra)
+            else session.world
+        )
+        found = valency(world, Faults(timers=1, extra=tuple(extra)), bounds)
         return found._replace(complete=found.complete and known)
     except (SearchError, HandlerFailed) as error:
         raise BadInput(f"{session.protocol.name}: {error}") from error

@@ -16,12 +16,13 @@ from playground.core import World, begin
 from playground.core.programs import client
 from playground.protocol import Ask, Layers, Map, Property
 from playground.protocol.setups import Below
-from playground.search.driver import Driver, Start
+from playground.search.driver import Driver, Finding, Start
 from playground.search.errors import SearchError
 from playground.search.faults import Faults
 from playground.search.result import Bounds, Progress, Result
 from playground.session.session import Session
 from playground.session.verdicts import promised
+from playground.session_search.second_pass import in_two_passes
 from playground.session_search.traitors import forgeable
 from playground.text.errors import BadInput
 
@@ -73,6 +74,7 @@ def search(
     faults = Faults(timers=1) if faults is None else faults
     named, liveness = properties is not None, False
     checked = tuple(properties or ())
+    forging: Session | None = None
     if isinstance(start, ModuleType):
         protocol = _Imported(start.__name__, start)
         checked = checked if named else protocol.properties
@@ -83,7 +85,8 @@ def search(
             asks = protocol.workload(nodes) if asks is None else asks
             world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
             if faults.forgeries != 0 and not faults.forgeable:
-                faults = replace(faults, forgeable=forgeable(Session(protocol, setup)))
+                forging = Session(protocol, setup)
+                faults = replace(faults, forgeable=forgeable(forging))
         except BadInput as error:
             raise SearchError(str(error)) from error
     else:
@@ -93,7 +96,13 @@ def search(
     local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, fast, walks, seed)
     with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
         model = world.rules.model
-        return driver.verify(checked, liveness, lambda p: named or promised(model, p)).result
+
+        def ask(asked: Driver) -> Finding:
+            return asked.verify(checked, liveness, lambda p: named or promised(model, p))
+
+        return (
+            driver.past_failures(ask) if forging is None else in_two_passes(forging, driver, ask)
+        ).result
 
 
 @contextmanager

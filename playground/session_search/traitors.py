@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from itertools import chain, combinations, islice, product
 from typing import Any
 
@@ -63,9 +63,15 @@ def forgeable(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Env
     if offer is None:
         return tuple(forged(session, names))
     offered = _offered(session, offer)
-    if not (offered and names):
-        return tuple(offered)
-    return tuple(e for e in offered if e.src in names) or tuple(forged(session, names))
+    return tuple(e for e in offered if not names or e.src in names) or tuple(forged(session, names))
+
+
+def unlisted(
+    session: Session, liars: Collection[Pid], listed: Iterable[Envelope]
+) -> tuple[Envelope, ...]:
+    """Return the derived forgeries that the protocol's own list leaves out."""
+    known = set(listed)
+    return tuple(e for e in forged(session, liars) if e not in known) if offers(session) else ()
 
 
 def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:

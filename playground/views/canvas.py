@@ -88,7 +88,7 @@ class Canvas:
         match event.action:
             case "deliver" if event.src and event.dst:
                 head = self._ran(event.dst, "○" if event.unheard else "●")
-                how = "bad" if event.rejected else tag
+                how = "bad" if event.rejected or event.discarded else tag
                 self._arrow(event.src, event.dst, event.id or "", head, how, shaft)
             case "drop" if event.src and event.dst:
                 self._arrow(event.src, event.dst, event.id or "", "×", "bad")

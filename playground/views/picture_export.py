@@ -12,7 +12,7 @@ from playground.session.session import Session
 from playground.text.native import native
 from playground.text.styled_text import Line, line, wrap
 from playground.views.marks import mark_of, text_of
-from playground.views.pictures import stacked, unfolded
+from playground.views.pictures import drawing_of, stacked, unfolded
 
 PLAIN = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
 PLAIN_GRAPH = PLAIN | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
@@ -26,7 +26,7 @@ def captioned(session: Session, columns: int, plainly: bool = False) -> list[Lin
 
 def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
     for picture in session.protocol.pictures:
-        now = picture.draw(session.world)
+        now = drawing_of(picture, session.world)
         signs = (PLAIN_GRAPH if isinstance(now, Network) else PLAIN) if plainly else {}
         caption = wrap(line((" ".join(picture.doc.split()), "dim")), columns)
         whole = stacked(unfolded([(now, now)], columns), columns)
@@ -36,7 +36,7 @@ def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
 
 def as_json(session: Session) -> list[dict[str, Any]]:
     """The data of the present pictures."""
-    pictures = ((p.name, p.draw(session.world)) for p in session.protocol.pictures)
+    pictures = ((p.name, drawing_of(p, session.world)) for p in session.protocol.pictures)
     return [{"name": name, **_data(now), "note": text_of(now.note)} for name, now in pictures]
 
 

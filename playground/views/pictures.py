@@ -11,7 +11,10 @@ from itertools import accumulate, zip_longest
 from math import inf
 from typing import Any
 
-from playground.protocol.pictures import DOWN, LEADS, Drawing, Network, Table, Timeline
+from playground.core import World
+from playground.protocol.containment import bounded, in_plain_words
+from playground.protocol.pictures import DOWN, LEADS, Drawing, Network, Picture, Table, Timeline
+from playground.protocol.pictures import Cell as Marked
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Cell, Line, line, pad, plain, width, wrap
@@ -35,7 +38,20 @@ Drawings = Sequence[tuple[Drawing, Drawing]]
 
 
 def drawings(session: Session, before: State, state: State) -> Drawings:
-    return [(p.draw(state.world), p.draw(before.world)) for p in session.protocol.pictures]
+    return [
+        (drawing_of(p, state.world), drawing_of(p, before.world)) for p in session.protocol.pictures
+    ]
+
+
+def drawing_of(picture: Picture, world: World) -> Drawing:
+    """Draw a picture.  If that fails in a tampered run, a note takes its place."""
+    try:
+        return bounded(lambda: picture.draw(world)) if world.tampered else picture.draw(world)
+    except Exception as error:
+        if not world.tampered:
+            raise
+        note = f"{picture.name} cannot be drawn after tampering: {in_plain_words(error)}"
+        return Table((), (), Marked(note, "warn"))
 
 
 def stacked(pictures: Drawings, columns: int) -> list[Line]:

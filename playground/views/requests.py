@@ -32,6 +32,8 @@ class Outcome(NamedTuple):
 
 def outcome(request: ClientRequest, state: State) -> Outcome:
     pid = request.pid
+    if request.discarded:
+        return Outcome("✗", f"discarded: {pid} cannot handle it", "bad")
     if request.reply is not None:
         rule = reply_rule(request.reply)
         if rule.refusal if rule else refuses(request.reply):

@@ -237,7 +237,7 @@ def test_a_message_that_a_role_does_not_know_is_ignored() -> None:
     unheard = Envelope("p1", "p2", Unheard())
     world = step(ASKED, Forge(unheard))
     result = perform(world, Deliver(unheard))
-    assert result.node_steps == () and result.world == ASKED
+    assert result.node_steps == () and result.world == replace(ASKED, tampered=True)
 
 
 @pytest.mark.parametrize("action", [Deliver, Drop, Duplicate])

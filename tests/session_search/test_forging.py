@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from playground.core import Envelope
@@ -51,7 +53,8 @@ def test_a_stranger_breaks_a_register_that_trusts_everybody() -> None:
 def test_a_search_tells_what_was_never_forged() -> None:
     run = session(NOTARY)
     few = SearchOptions(asks=asks(run), timers=0, corrupt=("n",), forgeries=1)
-    assert hunt(run, few).unforged == ("Request", "Certificate")  # as its own list has none
+    assert hunt(run, few).report()["never_forged"] == []  # although its own list lacks two kinds
+    assert {"Request", "Certificate"} <= set(hunt(run, replace(few, forgeries=0)).unforged)
 
 
 def test_envelopes_name_nodes_that_there_are() -> None:

@@ -28,8 +28,8 @@ from playground.core import (
     perform,
 )
 from playground.core.clocks import Clock, Time
+from playground.core.handling import delivery_steps, ignores
 from playground.core.network import Network
-from playground.core.step import delivery_steps, ignores
 from playground.core.world import Program
 from playground.protocol import Choice, Event, Instant, Message, Pid, Role, Timer
 from playground.protocol.channels import Arrived, opened
@@ -205,6 +205,15 @@ class Behaviour:
                 self._asked.append((i, *key))
         return reaction
 
+    def discard(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
+        """Return the reaction in a tampered run to an action for which `react` raises."""
+        network = self._empty.put(action.envelope) if isinstance(action, Deliver) else None
+        before = self.alone(i, self.bodies[i][body], network, now)
+        world = perform(replace_record(before, tampered=True), action).world
+        facts, told = self.seen(world.ghosts, world.spoken)  # a preset crash still happens
+        after = self.body_id(i, self._body(world, self.pids[i]))
+        return Reaction(after, facts if any(facts) else None, told if any(told) else (), (), 0)
+
     def forget(self, i: int) -> None:
         """From now on no reaction of this node is remembered, as none comes up again; and only some
         are asked for twice."""
@@ -261,6 +270,7 @@ class Behaviour:
             fuses=Map() if body.fuse is None else Map({pid: body.fuse}),
             ghosts=self._unseen,
             corrupt=start.corrupt,
+            tampered=start.tampered,
             time=None if now is None else self._time(pid, body, now),
             programs=Map() if body.program is None else Map({pid: body.program}),
         )
@@ -320,7 +330,7 @@ class Behaviour:
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
         """Most arrivals in a proof have no effect, and that can be seen without making a world."""
-        if arrival not in self._ignored or body.fuse is not None:
+        if arrival not in self._ignored or body.fuse is not None or self.start.tampered:
             return False
         if ignores(body.role, arrival.envelope, self._rules.observed):
             return True

@@ -123,6 +123,7 @@ class Layout:
             fuses=Map((pid, body.fuse) for pid, body in each if body.fuse is not None),
             ghosts=self.behaviour.ghosts(facts, self.told(packed)),
             corrupt=self.start.corrupt,
+            tampered=self.start.tampered,
             spoken=facts[-1],
             time=None if now is None else Time(clocks, now, due),
             choosing=frozenset(pid for pid, body in each if body.options),

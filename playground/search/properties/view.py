@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
-from playground.search.errors import SearchError
+from playground.search.errors import PropertyRaised
 from playground.search.packed.space import Space
 
 R = TypeVar("R", bound=Role)
@@ -74,6 +74,7 @@ class View:
 
     def __init__(self, space: Space, world: int, sees: tuple[Observation[Any], ...]) -> None:
         self.read = 0
+        self.tampered = space.start.tampered
         self._sees = sees
         self._space = space
         self._world = world
@@ -144,4 +145,4 @@ def asked(p: Property, *views: View) -> Verdict:
         return p(*views)
     except Exception as error:  # whatever a property of somebody's protocol may raise
         said = f"{type(error).__name__}: {error}"
-        raise SearchError(f"the property {p.name} raised {said}") from error
+        raise PropertyRaised(f"the property {p.name} raised {said}") from error

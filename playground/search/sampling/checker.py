@@ -28,6 +28,7 @@ class Snapshot(NamedTuple):
     corrupt: frozenset[Pid]
     now: Instant | None
     network: tuple[Envelope, ...]
+    tampered: bool
 
 
 class Violated(Exception):
@@ -70,6 +71,7 @@ class Check:
             state.bodies if self.reads_nodes else None,
             state.now if self.reads_time else None,
             state.corrupt,
+            state.tampered,
             state.network,
             *[state.ghosts[place] for place in self.places.values()],
         )
@@ -113,6 +115,7 @@ class _View:
     def __init__(self, check: Check, state: Snapshot) -> None:
         self._check = check
         self._state = state
+        self.tampered = state.tampered
 
     def all(self, role: type[R]) -> Sequence[R]:
         return [node for node, _ in self._parts(role)]

@@ -27,6 +27,7 @@ from playground.core import (
     Replay,
     Tick,
 )
+from playground.core.adversary import may_lie
 from playground.core.room import first_overfull
 from playground.core.world import moving
 from playground.protocol import Choice, Instant, Pid
@@ -124,6 +125,7 @@ class Run:
         self.ghosts, self.spoken = start.ghosts, start.spoken
         self.down, self.corrupt = start.down, start.corrupt
         self.now = start.time.now if start.time else None
+        self.tampered = start.tampered
         self.log: list[Action] = []
         self.changes: list[Change] = []
         self._changed = False
@@ -137,7 +139,9 @@ class Run:
 
     def snapshot(self) -> Snapshot:
         network = tuple(self.network) if self.runner.observes_network else ()
-        return Snapshot(tuple(self.bodies), self.ghosts, self.corrupt, self.now, network)
+        return Snapshot(
+            tuple(self.bodies), self.ghosts, self.corrupt, self.now, network, self.tampered
+        )
 
     def body(self, pid: Pid) -> Body:
         i = self.runner.index[pid]
@@ -225,6 +229,8 @@ class Run:
         try:
             return self.runner.behaviour.react(i, self.bodies[i], action, self.now)
         except Raised as raised:
+            if self.tampered or Forge in map(type, before):
+                return self.runner.behaviour.discard(i, self.bodies[i], action, self.now)
             raised.actions = (*self.log, *before, action)
             raise
 
@@ -290,14 +296,17 @@ class Run:
             case Duplicate(e) | Replay(e):
                 return (e,)
             case Forge(e):
-                return (self.runner.forgery(e, self.corrupt).made,)
+                made = self.runner.forgery(e, self.corrupt).made
+                self.tampered |= made.genuine
+                return (made,)
             case Tick():
                 self.network = [e for e in self.network if e.dst not in self.down]
                 return [e for pid in self.up() for e in self._react(pid, action)]
             case Elapse(by):
                 self._elapse(by)
                 return ()
-            case Corrupt(pid):
+            case Corrupt(pid, strategy):
+                self.tampered |= may_lie(self.body(pid).role, strategy)
                 self.corrupt |= {pid}
         return self._react(node_of(action), action)
 

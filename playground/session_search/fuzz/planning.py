@@ -18,7 +18,7 @@ from playground.session.session import Session
 from playground.session.verdicts import promised
 from playground.session_search.fuzz.workload import varied
 from playground.session_search.search_inputs import asks
-from playground.session_search.traitors import forgeable
+from playground.session_search.traitors import forgeable, unlisted
 
 
 @dataclass(frozen=True)
@@ -54,7 +54,10 @@ def plan(session: Session, scope: Scope) -> Plan:
 
     @cache
     def forgeries(corrupt: frozenset[Pid]) -> Sequence[Envelope]:
-        return forgeable(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
+        listed = forgeable(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
+        derived = unlisted(session, corrupt, listed)
+        # The author's lies are the sharper ones, so they are repeated to get most of the draws.
+        return listed * (1 + 3 * len(derived) // max(len(listed), 1)) + derived
 
     # Unlike a search, a run can compare histories step by step, which `narrowed` would refuse.
     start = narrowed(world, tuple(replace(p, kind="always") for p in properties))

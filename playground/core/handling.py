@@ -1,0 +1,89 @@
+"""Runs the handlers of one node for one event, without applying their effects to a world."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from playground.core.errors import HandlerFailed
+from playground.core.layers import LayerCall, call_for, reaction
+from playground.core.network import Envelope
+from playground.protocol import (
+    Event,
+    Instant,
+    Message,
+    Pid,
+    Role,
+)
+from playground.protocol.containment import Overrun
+from playground.protocol.events import (
+    Effect,
+    Path,
+    RestartTimer,
+    Send,
+)
+from playground.protocol.observations import NodeStep, Observation
+
+ENDLESS = 1_000
+"""So many reactions of a node to itself can't be meant."""
+
+
+def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
+    """Is it certain that this message has no effect on a node without a clock, or on observers?"""
+    message = envelope.message
+    call = call_for(node, message, envelope.src, path=envelope.path)
+    if call is None:
+        return True
+    try:
+        done = _called(node, message, call, None)
+    except HandlerFailed:
+        return False
+    if done.effects or vars(done.after) != vars(node):
+        return False
+    nothing = NodeStep(node.pid, message, node, node, ())
+    return not any(o.grow(o.none, nothing) for o in observed)
+
+
+def delivery_steps(node: Role, envelope: Envelope) -> list[NodeStep]:
+    """Run the handlers for a message at a node without a clock, and apply none of the effects."""
+    call = call_for(node, envelope.message, envelope.src, path=envelope.path)
+    return [] if call is None else handled(node, envelope.message, call, None)
+
+
+def handled(
+    before: Role, event: Event | None, call: LayerCall, clock: Instant | None
+) -> list[NodeStep]:
+    pid = before.pid
+    last = _called(before, event, call, clock)
+    node_steps = [last]
+    local = _local(pid, last.effects)
+    for path, message in local:  # it grows as they are handled
+        if len(node_steps) > ENDLESS:
+            raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
+        own = call_for(last.after, message, pid, path=path)
+        if own is None:
+            continue
+        last = _called(last.after, message, own, clock)
+        node_steps.append(last)
+        local += _local(pid, last.effects)
+    return node_steps
+
+
+def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:
+    try:
+        after, effects = reaction(before, call, clock)
+    except Overrun:
+        raise
+    except (Exception, SystemExit) as error:
+        raise HandlerFailed(before.pid, event, error) from error
+    if silent_to := before._ignores:
+        effects = [e for e in effects if not (type(e) is Send and e.to in silent_to)]
+    if RestartTimer not in map(type, effects):
+        return NodeStep(before.pid, event, before, after, effects)
+    restarted = tuple(e.timer for e in effects if type(e) is RestartTimer)
+    effects = [e for e in effects if type(e) is not RestartTimer]
+    return NodeStep(before.pid, event, before, after, effects, restarted)
+
+
+def _local(pid: Pid, effects: Iterable[Effect]) -> list[tuple[Path, Message]]:
+    return [(e.path, e.message) for e in effects if type(e) is Send and e.to == pid]

@@ -1,0 +1,109 @@
+"""Runs a protocol's code on forged values, which may make it raise or loop for hours."""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from types import FrameType
+from typing import Any, TypeVar
+
+from playground.values import text
+
+T = TypeVar("T")
+
+MAX_LINES = 2_000_000
+"""Lines of protocol code that one call may execute.  Unlike a timeout, a count is reproducible."""
+
+FEW_LINES = 10_000
+"""The same for a handler whose input holds a large number.  Each pass of a loop up to that number
+may copy a growing log, which exhausts the memory long before MAX_LINES."""
+
+LINES_PER_CHARACTER = 20
+"""Added to FEW_LINES for the printed size of the input, so that long logs can still be scanned."""
+
+_LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
+
+
+class Overrun(Exception):
+    """Protocol code exceeded its limit."""
+
+
+def bounded(run: Callable[[], T], inputs: object = None) -> T:
+    """Call a pure function.  Raises Overrun, or whatever the function raises."""
+    outer = sys.gettrace()
+    if outer is None:
+        return _counted(run, inputs)
+    # Python has one tracer per thread, so the code trace or a debugger sees a second call.
+    try:
+        _counted(run, inputs)
+    except Overrun:
+        raise
+    except Exception:  # noqa: BLE001 - the second call raises it again
+        pass
+    finally:
+        sys.settrace(outer)
+    return run()
+
+
+def _counted(run: Callable[[], T], inputs: object) -> T:
+    lines, limit = 0, MAX_LINES
+
+    def count(_frame: FrameType, _event: str, _arg: Any) -> Any:
+        nonlocal lines, limit
+        lines += 1
+        if lines == FEW_LINES and _LARGE_NUMBER.search(printed := repr(inputs)):
+            limit = FEW_LINES + LINES_PER_CHARACTER * len(printed)
+        if lines > limit:
+            raise Overrun("it would take too long")
+        return count
+
+    sys.settrace(lambda frame, _event, _arg: count if _is_protocol_code(frame) else None)
+    try:
+        return run()
+    finally:
+        sys.settrace(None)
+
+
+def _is_protocol_code(frame: FrameType) -> bool:
+    package = str(frame.f_globals.get("__name__")).partition(".")[0]
+    return package != "playground" and package not in sys.stdlib_module_names
+
+
+def location(error: BaseException) -> str:
+    """Return "file:line" of the innermost frame in a protocol's file, or "" if there is none."""
+    found, frame = "", error.__traceback__
+    while frame is not None:
+        if _is_protocol_code(frame.tb_frame):
+            found = f"{frame.tb_frame.f_code.co_filename}:{frame.tb_lineno}"
+        frame = frame.tb_next
+    return found
+
+
+def in_plain_words(error: BaseException) -> str:
+    """Explain an exception to someone who does not read Python, and give its line for authors."""
+    where = Path(location(error)).name
+    return f"{_reason(error)} ({where})" if where else _reason(error)
+
+
+def _reason(error: BaseException) -> str:
+    said = " ".join(str(error).split())
+    match error:
+        case KeyError(args=[key]):
+            return f"there is no entry for {text(key)}"
+        case LookupError() | StopIteration():
+            return "an expected entry is missing"
+        case ValueError() if re.search(r"not in (tuple|list)|\(\).* empty", said):
+            return "an expected entry is missing"
+        case ValueError() if "to unpack" in said:
+            return "a value has the wrong number of parts"
+        case TypeError() | AttributeError():
+            return "a value is missing or has the wrong type"
+        case ZeroDivisionError():
+            return "it would divide by zero"
+        case OverflowError() | MemoryError():
+            return "a number is too large"
+        case RecursionError():
+            return "it would never finish"
+    return said.partition("; ")[0] or "an assumption of the code does not hold"

@@ -1,0 +1,68 @@
+"""Repeats a search with the derived forgeries, so that a protocol's own list hides no attack.
+
+The list comes first because it is short enough for deep searches and proofs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from playground.core.assumptions import bearable
+from playground.search.driver import Driver, Finding, Start
+from playground.search.result import together
+from playground.session.session import Session
+from playground.session_search.traitors import offers, unlisted
+
+STATES = 200_000
+"""The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
+
+TOLERATED_WORK = 300_000
+"""States times forgeries, where the model tolerates the traitors.  No violation is expected to end
+such a pass early, so it would otherwise turn every quick proof into a long search."""
+
+FIRST_SHARE = 0.8
+"""The part of a time limit that the first pass may use."""
+
+
+def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Finding]) -> Finding:
+    """Put a question to a driver, and again with more forgeries if it finds no violation."""
+    if not offers(session) or next(iter(driver.starts())).faults.forgeries == 0:
+        return driver.past_failures(ask)
+    bounds = driver.bounds
+    seconds = bounds.seconds and min(bounds.seconds, bounds.seconds * FIRST_SHARE)
+    found = replace(driver, bounds=replace(bounds, seconds=seconds)).past_failures(ask)
+    first = found.result
+    if first.violation or first.stopped == "interrupt":
+        return found
+    starts = [wider for start in driver.starts() if (wider := _widened(session, start))]
+    if not starts:
+        return found
+    if bounds.states is None and not driver.walks:
+        bounds = replace(bounds, states=_states_per_start(starts))
+    second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).past_failures(ask)
+    if second.violation or second.stopped == "interrupt":
+        return Finding(together(first, second), prefix)
+    both = together(second, first)
+    gap = f"derived forgeries in only {second.states:,} states"
+    result = replace(
+        first,
+        never_reached=both.never_reached,
+        unseen=both.unseen,
+        not_promised=tuple({v.property.name: v for v in both.not_promised}.values()),
+        untried=first.untried if second.complete or driver.walks else (gap, *first.untried),
+    )
+    return Finding(result)
+
+
+def _states_per_start(starts: list[Start]) -> int:
+    if all(0 < len(start.world.corrupt) <= bearable(start.world) for start in starts):
+        return 1 + TOLERATED_WORK // sum(len(start.faults.forgeable) for start in starts)
+    return 1 + STATES // len(starts)
+
+
+def _widened(session: Session, start: Start) -> Start | None:
+    faults = start.faults
+    more = unlisted(session, start.world.corrupt, faults.forgeable) if faults.forgeries != 0 else ()
+    wider = replace(faults, forgeable=faults.forgeable + more)
+    return start._replace(faults=wider) if more else None
