@@ -10,7 +10,8 @@ Why      A site that finds the coordinator silent asks the others for their stat
          p, nobody can have committed, not even one that is down: abort.  If one is in p, nobody can
          have aborted: bring all to p, and commit.  With two phases, both can have happened.
 Turns    A tick is a timeout, longer than any exchange of messages.  The coordinator acts at every
-         tick, p1 after 2 silent ones, p2 after 4, ...  So only one of those that are up ever leads.
+         tick, p1 after 2 ticks without it, p2 after 4, ...  All count from the same tick, and a
+         successor's messages do not restart the count, so no two sites lead at the same time.
 Recovery A site that was down asks for the outcome, and does not count as one that is up: it does
          not know what was decided without it.  If all were down at once, nobody answers.
 Model    Synchronous: what is sent before a tick arrives before it, so a silent site is down.
@@ -180,7 +181,7 @@ class Voter(Site, commit.ResourceManager):
     """A resource manager (RM) up to its vote."""
 
     vote: Ballot = "yes"
-    silence: int = 0  # ticks since it heard from somebody who leads
+    silence: int = 0  # ticks since it heard from the coordinator; with a quorum, from any leader
 
     @upon(CanCommit)
     def cast(self, src: Pid) -> None:
@@ -233,7 +234,8 @@ class Participant(Voter):
 
     @upon(PreCommit)
     def precommit(self, src: Pid) -> None:
-        self.silence = 0
+        if src not in self.participants:
+            self.silence = 0
         if self.state in ("w", "p") and not self.away:
             self.state = "p"
             self.send(PreAck(), to=src)
@@ -262,7 +264,7 @@ class Participant(Voter):
 
     @upon(StateReq)
     def report(self, src: Pid) -> None:
-        self.silence = 0
+        """Keep counting ticks: the sender may have crashed before it reached the other sites."""
         if not self.away:
             self.send(StateIs(self.state), to=src)
 

@@ -1,8 +1,8 @@
 """Three-phase commit gone wrong: mistakes that are easily made, each in the one rule that it
 breaks."""
 
-from playground.protocol import Tick, breaks, upon
-from protocols.commit.three_phase_commit import Participant
+from playground.protocol import Pid, Tick, breaks, upon
+from protocols.commit.three_phase_commit import Participant, StateReq
 
 
 @breaks("AC.S1", search="--crashes 1")
@@ -44,3 +44,14 @@ class NeverAway(Participant):
     def recover(self) -> None:
         super().recover()
         self.away = False
+
+
+@breaks("AC.S1", search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0")
+class RestartsTimeout(Participant):
+    """It restarts its timeout on a state request.  If the request reaches only some sites, two of
+    them can take over in the same round."""
+
+    @upon(StateReq)
+    def report(self, src: Pid) -> None:
+        self.silence = 0
+        super().report(src)

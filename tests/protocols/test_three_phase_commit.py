@@ -52,7 +52,7 @@ def test_nobody_waits_for_a_minority() -> None:
 
 
 @pytest.mark.parametrize(
-    ("n", "states"), [(2, 1_484), pytest.param(3, 8_328, marks=pytest.mark.slow)]
+    ("n", "states"), [(2, 1_459), pytest.param(3, 8_328, marks=pytest.mark.slow)]
 )
 def test_nothing_breaks_if_two_sites_crash(n: int, states: int) -> None:
     result = search(
@@ -111,3 +111,11 @@ def test_who_follows_a_later_attempt_no_longer_follows_the_coordinator() -> None
 def test_a_transaction_needs_a_participant() -> None:
     with pytest.raises(BadInput, match="needs a participant"):
         session(NAME, {"participants": 0})
+
+
+def test_a_partial_state_request_does_not_make_two_leaders():
+    votes = "ask c Begin", "deliver CANCOMMIT c>*", "crash c", "tick", "tick"
+    run = played(NAME, *votes, "crash p1", "deliver STATEREQ p1>p2", "drop STATEREQ p1>*")
+    while not (leaders := [pid for pid in ("p2", "p3") if run.world.nodes[pid].leads]):
+        run.say("tick")
+    assert leaders == ["p2"]
