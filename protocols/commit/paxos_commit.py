@@ -9,6 +9,9 @@ How      Each participant's vote is a consensus of its own, one instance of Paxo
 Takeover If votes are missing for too long, a leader runs a higher ballot for all instances.  It has
          to go on with what it finds, as in Paxos; where it finds nothing, it proposes "aborted".  A
          participant that waits in vain wakes the next leader.
+Aborts   A participant that missed PREPARE waits for nothing, so it never asks for the outcome.
+         After a timeout, leaders and participants therefore repeat an abort (ABORT) until all
+         participants have acknowledged it.  The paper leaves retransmission to the implementation.
 Beside   With F=0 this is two-phase commit: the only acceptor is the coordinator's disk.
 Faster   With faster=true the acceptors report to all participants: one delay less, more messages.
 Cost     For N participants, with F+1 acceptors in use: NF+3N+F+1 messages and 5 delays.  With
@@ -59,6 +62,8 @@ class Lead(Message,     label="1a"):       n: Number
 class Promise(Message,  label="1b"):       n: Number; votes: Votes
 class Refused(Message,  label="NACK"):     n: Number; seen: Number
 class Decision(Message, label="DECISION"): outcome: Outcome
+class Abort(Message,    label="ABORT"):    pass
+class Ack(Message,      label="ACK"):      pass
 class Impatience(Timer):                   pass  # of a participant
 class Timeout(Timer):                      pass  # of a leader
 # fmt: on
@@ -78,6 +83,7 @@ class Learner(Member):
 
     heard: Number = OWN
     reports: Map[Pid, Values] = Map()  # what acceptors accepted in that ballot
+    informed: frozenset[Pid] = frozenset()  # participants that have acknowledged an abort
 
     @upon(Accepted)
     def learn(self, src: Pid, n: Number, values: Values) -> None:
@@ -99,6 +105,22 @@ class Learner(Member):
 
     def conclude(self, outcome: Outcome) -> None:
         """What comes of it depends on the role."""
+
+    def wind_down(self, outcome: Outcome, timer: Timer) -> None:
+        """A commit needs no retransmission: all participants are prepared, and will ask for it."""
+        if outcome == "commit":
+            self.cancel_timer(timer)
+        else:
+            self.set_timer(timer)
+
+    def repeat_abort(self, timer: Timer) -> None:
+        if uninformed := {*self.participants} - self.informed - {self.pid}:
+            self.send(Abort(), to=uninformed)
+            self.set_timer(timer)
+
+    @upon(Ack)
+    def note_ack(self, src: Pid) -> None:
+        self.informed |= {src}
 
 
 class Participant(Learner, commit.ResourceManager):
@@ -146,6 +168,13 @@ class Participant(Learner, commit.ResourceManager):
             self.called = (self.called + 1) % len(self.leaders)
             self.send(Start(), to=self.leaders[self.called])
             self.set_timer(Impatience())
+        elif self.state == "aborted":
+            self.repeat_abort(Impatience())
+
+    @upon(Abort)
+    def acknowledge_abort(self, src: Pid) -> None:
+        self.finish("abort")
+        self.send(Ack(), to=src)
 
     @upon(Decision)
     def obey(self, src: Pid, outcome: Outcome) -> None:
@@ -157,7 +186,7 @@ class Participant(Learner, commit.ResourceManager):
     def finish(self, outcome: Outcome) -> None:
         if self.state in ("working", "prepared"):
             self.state = "committed" if outcome == "commit" else "aborted"
-            self.cancel_timer(Impatience())
+            self.wind_down(outcome, Impatience())
             self.output(Decided(outcome))
 
     @upon(Refuse)
@@ -184,6 +213,8 @@ class Participant(Learner, commit.ResourceManager):
             self.abort()
         else:  # the crash may have come before the outcome was carried out
             self.output(Decided("commit" if self.state == "committed" else "abort"))
+            if self.state == "aborted":
+                self.set_timer(Impatience())
 
     def __pane__(self) -> Pane:
         return Pane(state=self.state, vote=self.vote)
@@ -270,6 +301,8 @@ class Leader(Learner, commit.TransactionManager):
             self.promises = Map()
             self.send(Lead((self.round, self.pid)), to=self.acceptors)
             self.set_timer(Timeout())
+        elif self.outcome == "abort":
+            self.repeat_abort(Timeout())
 
     @upon(Promise)
     def command(self, src: Pid, n: Number, votes: Votes) -> None:
@@ -300,7 +333,7 @@ class Leader(Learner, commit.TransactionManager):
         if self.outcome is None:
             self.outcome = outcome
             self.phase = "done"
-            self.cancel_timer(Timeout())
+            self.wind_down(outcome, Timeout())
             self.output(Decided(outcome))
             if self.heard != OWN or not self.faster:
                 self.send(Decision(outcome), to=self.participants)

@@ -116,3 +116,20 @@ def test_a_leader_that_takes_over_announces_the_outcome_in_the_faster_variant_to
     lost = "ask p1 Begin", "deliver Start p1>l1", "drop * *>*", "fire l1 Timeout"
     run = played(COMMIT.name, *lost, *["deliver *"] * 5, setup={"faster": True})
     assert run.verdicts()["decided"] == "reached"
+
+
+UNANNOUNCED = "deliver Start p1>l1", "drop *", "fire l1 Timeout", *["deliver *"] * 4, "drop *"
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ("crash l1", "ask p1 Refuse", "ask p1 Begin"),
+        ("ask p1 Refuse", "ask p1 Begin", "drop *", "crash p1", "recover p1"),
+        ("ask p1 Begin", *UNANNOUNCED),
+        ("ask p1 Begin", *UNANNOUNCED, "crash p1"),
+    ],
+)
+def test_a_participant_that_missed_prepare_learns_of_the_abort(lines):
+    run = played(NAME, *lines, "finish")
+    assert (run.world.nodes["p3"].state, run.outside()) == ("aborted", [])
