@@ -58,6 +58,13 @@ class Retry(Timer):
     """There has been no reply for so long that the request may have died with the replica."""
 
 
+class Resync(Timer):
+    """A SYNC may have been lost in a crash of the peer, which has made so many writes."""
+
+    peer: Pid
+    writes: int
+
+
 class Client(Role):
     """Not bound to one replica: it tells the next one what it has seen."""
 
@@ -130,6 +137,7 @@ class Replica(Role):
     time: int = stable(0)
     log: tuple[Update, ...] = stable(())  # its own writes
     replies: Map[Pid, Reply] = stable(Map())  # the last one to each client that moves
+    executed: Map[Pid, int] = stable(Map())  # the number of each such client's last write
     held: frozenset[Update] = frozenset()  # what has come too early
     waiting: Map[Pid, Request] = Map()  # from clients that have seen more than it has
     asked: Map[Pid, VectorTime] = Map()  # what it had seen when it last asked each for the rest
@@ -187,12 +195,20 @@ class Replica(Role):
         """Serve those that need not wait any more."""
         for client, (number, key, value, seen) in self.waiting.items():
             if join(seen, self.vt) == self.vt:
-                if value is not None:
+                if value is not None and self.record_write(client, number):
                     self.write(key, value)
                 reply = Reply(number, self.read(key), self.vt)
                 self.replies |= {client: reply}
                 self.waiting = self.waiting.without(client)
                 self.send(reply, to=client)
+
+    def record_write(self, client: Pid, number: int) -> bool:
+        """Return whether the request is new.  Its number reaches the disk together with the value,
+        because a crash can come before the reply is stored."""
+        if number <= self.executed.get(client, 0):
+            return False
+        self.executed |= {client: number}
+        return True
 
     @upon(Update)
     def hear(self, src: Pid, key: Key, value: Value, vt: VectorTime, stamp: Stamp) -> None:
@@ -233,7 +249,14 @@ class Replica(Role):
             if update.vt.get(self.pid, 0) > vt.get(self.pid, 0):
                 self.send(update, to=src)
         if vt.get(src, 0) > self.vt.get(src, 0):
+            if self.asked.get(src) == self.vt:
+                self.set_timer(Resync(src, vt[src]))
             self.ask(src)
+
+    @upon(Resync)
+    def resync(self, peer: Pid, writes: int) -> None:
+        if writes > self.vt.get(peer, 0):
+            self.send(Sync(self.vt), to=peer)
 
     def __pane__(self) -> Pane:
         return Pane(

@@ -49,7 +49,7 @@ SEARCHES: list[Any] = [
         2,
         [WRITE, "ask p2 Put key=x value=B"],
         Faults(timers=0, crashes=1, recoveries=1, crash_points=3),
-        107,
+        124,
         id="one down, and each has missed something",
     ),
     pytest.param(
@@ -206,3 +206,20 @@ def test_a_client_that_crashed_waits_for_no_answer_to_what_it_had_asked() -> Non
         assert cut.verdicts()["answered"] == verdict
     cut.say("ask c1 Get key=x")
     assert cut.verdicts()["answered"] == "open"
+
+
+@pytest.mark.parametrize("effects", range(5))
+def test_a_write_retried_after_a_crash_is_applied_once(effects):
+    lines = "ask c1 Put key=x value=A", "deliver Request c1>p1", f"crash p1 after={effects}"
+    run = played(
+        "available/causal_store", *lines, "recover p1", "finish", setup={"n": 2, "clients": 1}
+    )
+    assert len(run.world.nodes["p1"].log) == 1
+    assert run.verdicts()["answered"] == "reached"
+
+
+def test_replicas_converge_after_crashing_in_turn():
+    unsent = "ask p2 Put key=x value=A", "crash p2 after=1", "recover p2"
+    unheard = "crash p1", "recover p1", "deliver Sync p1>p2", "crash p2 after=0", "recover p2"
+    run = played("available/causal_store", *unsent, *unheard, "finish", setup={"n": 2})
+    assert (run.verdicts()["converged"], run.outside()) == ("reached", [])
