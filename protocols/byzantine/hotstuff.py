@@ -87,12 +87,16 @@ class Orderer(Role):
         last, result = self.replies.get(m.by, (0, None))
         if m.body.t == last:
             self.send(Reply(self.v, last, result), to=m.by)
-        elif m.body.t > last and m.by not in self.replicas:
+        elif m.body.t > last and self.is_genuine(m):
             idle = not self.waiting
             self.waiting |= {named(m): m}
             if idle:  # otherwise retries would keep a dead leader's view alive
                 self.watch()
             self.propose()
+
+    def is_genuine(self, m: Signed[Operation]) -> bool:
+        """Only clients issue requests: a Byzantine leader could sign one of its own."""
+        return m.by not in self.replicas
 
     def propose(self) -> None:
         """As the leader: a chain for this view's phases, or a block for its only one."""
@@ -216,7 +220,7 @@ class Replica(Orderer):
         """Vote for a chain that extends the certificate that comes with it, if it is safe."""
         due = src == self.leader(v) and v >= self.v and self.is_near(v, certified(high).v)
         if due and self.valid(high) and extends(chain, certified(high).chain):
-            if not self.safe(chain, high):
+            if not (self.safe(chain, high) and all(map(self.is_genuine, chain))):
                 return
             self.follow(v)
             idle = not self.waiting

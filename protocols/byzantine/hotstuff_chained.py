@@ -93,7 +93,7 @@ class Replica(Orderer):
         if due and self.valid(justify) and chain[:-1] == certified(justify):
             safe = self.is_safe(chain, justify)
             self.learn(justify)
-            if safe:
+            if safe and all(self.is_genuine(block.m) for block in chain if block.m):
                 self.voted = chain
                 self.waiting |= {named(b.m): b.m for b in chain if b.m and self.is_new(b.m)}
                 self.follow(v + 1)

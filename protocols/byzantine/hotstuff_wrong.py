@@ -1,7 +1,7 @@
 """HotStuff gone wrong: each bug leaves out one of its rules."""
 
-from playground.protocol import Pid, breaks, upon
-from protocols.byzantine.pbft import View
+from playground.protocol import Pid, Signed, breaks, upon
+from protocols.byzantine.pbft import Operation, View
 from protocols.byzantine.hotstuff import QC, Chain, Phase, PreCommit, Replica, certified, extends
 
 
@@ -38,3 +38,11 @@ class NoOr(Replica):
 
     def safe(self, chain: Chain, high: QC) -> bool:
         return extends(chain, certified(self.lock).chain)
+
+
+@breaks("linearizable", search="hs_invented_request --until 2 --timers 0 --walks 200")
+class AnySigner(Replica):
+    """It does not check that a client signed the request, so a leader can invent one."""
+
+    def is_genuine(self, m: Signed[Operation]) -> bool:
+        return True

@@ -89,3 +89,17 @@ def test_a_new_leader_does_not_repeat_a_request_of_the_chain_that_it_extends() -
     run = played(NAME, WRITE, *["deliver *"] * 4, "drop * *>*", *timeouts, "finish")
     assert {len(replica.chain) for replica in run.world.all(Replica)} == {1}
     assert not run.world.timers
+
+
+@pytest.mark.parametrize(
+    ("name", "proposal"),
+    [
+        ("hotstuff", "Prepare r1>r0 v=1 high={} chain=(%s,)"),
+        ("hotstuff_chained", "Generic r1>r0 justify={} chain=(Block(1, %s),)"),
+    ],
+)
+@pytest.mark.parametrize(("signer", "votes"), [("r1", 0), ("c1", 1)])
+def test_only_requests_that_a_client_signed_get_votes(name, proposal, signer, votes):
+    forged = proposal % f"Signed(Operation(write, X, 1), {signer})"
+    run = played(f"byzantine/{name}", "corrupt r1", "corrupt c1", f"forge {forged}", "deliver *")
+    assert len(run.state.flights) == votes
