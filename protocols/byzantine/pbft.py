@@ -22,11 +22,13 @@ Why      Any 2f+1 replicas share f+1 with any other 2f+1, so an honest one.  If 
          certificates for the same number, the one of the highest view counts.
 State    Every `period` executions the replicas sign a CHECKPOINT of their state.  2f+1 equal ones
          make it stable: then the log up to there can go, and who lags behind can FETCH the state.
+         A replica whose log is full, or that still lacks the state, resends these in a view change.
 Cost     2n^2-n+1 messages for a request, 5 delays: 29 messages for f = 1, 92 for f = 2, 191 for
          f = 3.  A view change takes n(n-1) VIEW-CHANGEs and n-1 NEW-VIEWs.
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).
 """
 
+import re
 from collections import Counter
 from collections.abc import Iterable
 from itertools import permutations
@@ -39,6 +41,7 @@ from playground.protocol import ranked, sent, services, upon
 from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
+from playground.values import quoted
 
 View = Annotated[int, ranked]
 Replies = Map[Pid, tuple[int, Value]]  # the last one to each client, and its timestamp
@@ -334,6 +337,14 @@ class Orderer(Role):
             if self.executed < self.h:
                 self.send(Fetch(self.h), to={*self.replicas} - {self.pid})
 
+    def retransmit(self) -> None:
+        """A new view does not help if lost messages keep the next number outside the log."""
+        if self.executed < self.low():
+            self.send(Fetch(self.low()), to={*self.replicas} - {self.pid})
+        elif not self.fits(self.executed + 1):
+            for n, snapshot in self.snapshots.items():
+                self.send(Checkpoint(n, digest(snapshot)), to=self.replicas)
+
     @upon(Fetch)
     def fetch(self, src: Pid, n: int) -> None:
         if 0 < n <= self.h <= self.executed:
@@ -368,6 +379,7 @@ class Orderer(Role):
         self.v, self.changing = v, True
         self.send(self.view_change(), to=self.replicas)
         self.set_timer(Timeout(), after=self.patience * 2**self.failed)
+        self.retransmit()
 
     def view_change(self) -> Message:
         """What the next primary has to know: certificates, or claims if nothing is signed."""
@@ -499,7 +511,16 @@ def named(m: Order) -> Digest:
     if m is None:
         return NULL
     f, value, t = m.body
-    return f"{f}{'' if value is None else f'_{value}'}.{m.by}.{t}"
+    call = f if f.isalnum() else quoted(f)
+    return f"{call}{'' if value is None else f'_{_unambiguous(value)}'}.{m.by}.{t}"
+
+
+def _unambiguous(value: Value) -> str:
+    """Quote a string that could be read as another value: 1 and "1" need different digests."""
+    if not isinstance(value, str):
+        return str(value)
+    plain = re.fullmatch(r"[^\W\d][\w .-]*", value) and value not in ("True", "False")
+    return value if plain else quoted(value)
 
 
 def digest_label(d: Digest) -> str:

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Envelope, Forge, NotEnabled
-from playground.protocol import Signed
+from playground.protocol import Map, Signed
 from playground.search.result import Bounds, Result
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
@@ -190,3 +190,18 @@ def test_no_backup_waits_for_a_request_that_its_client_has_replaced() -> None:
 def test_a_backup_refuses_a_number_above_the_high_water_mark() -> None:
     run = played(NAME, "corrupt r0", "forge PrePrepare r0>r1 v=0 n=5 d=null m=-", "deliver *")
     assert not run.state.flights
+
+
+def test_different_requests_have_different_digests():
+    values = [None, "", "None", 1, "1", '"1"', False, "False", (1, 2), ("1", 2), "(1, 2)"]
+    values += [Map({1: 2}), Map({"1": 2}), Map(), frozenset(), frozenset({1}), frozenset({"1"})]
+    requests = [Signed(Operation(f, v, 1), "c1") for f in ("write", "write_1") for v in values]
+    assert len({*map(named, requests)}) == len(requests)
+
+
+@pytest.mark.parametrize("name", ["pbft", "pbft_mac", "pbft_tentative"])
+def test_lost_checkpoints_are_resent_when_the_log_is_full(name):
+    write = "ask c1 Call f=write value=A"
+    lossy = write, *["deliver *"] * 4, "drop Checkpoint *>*"
+    run = played(f"byzantine/{name}", *lossy, *lossy, write, "finish", setup={"period": 1})
+    assert run.verdicts()["answered"] == "reached"
