@@ -38,7 +38,10 @@ class Process(Member):
     proposals: Map[Item, frozenset[Place]] = Map()  # those for its own messages
 
     def submit(self, item: Item) -> None:
-        self.send(Data(self.view, item), to=self.members)
+        """Only the sender collects proposals.  Another process's message can be open here after a
+        view change, if it overtook RESUME."""
+        if item.sender == self.pid:
+            self.send(Data(self.view, item), to=self.members)
 
     @upon(Data)
     def propose(self, src: Pid, view: int, item: Item) -> None:

@@ -227,3 +227,10 @@ def test_skeen_delivers_in_the_next_view_what_a_crashed_sender_had_begun():
     while any(e.dst != "p1" for e in run.world.network):
         run.say("step")
     assert [item.m for item in run.world.nodes["p3"].log] == ["a"]
+
+
+def test_skeen_delivers_a_message_that_overtakes_resume():
+    change = "crash p4", "ask p1 NewView members=(p1,p2,p3)", *["deliver *"] * 4
+    early = "ask p1 Broadcast m=a", "hold Data p1>p3", "deliver Data p1>p2", "run fifo 20"
+    run = played("broadcast/abcast_skeen", *change, *early, "finish", setup={"n": 4})
+    assert [run.world.nodes[pid].delivered for pid in ("p1", "p2", "p3")] == [1, 1, 1]
