@@ -119,11 +119,14 @@ class Member(Role):
 
     @upon(Retry)
     def look(self) -> None:
-        """Lead to the next view if it is your turn, and if enough of the present one go on."""
+        """Lead to the next view if it is your turn, and if enough of the present one go on.  An
+        attempt that waits for a suspect is repeated even if the members stay the same, because
+        those that have answered it wait for a new view."""
         up = [pid for pid in self.members if pid not in self.suspected]
         wanted = self.wanted()
-        mine = up[:1] == [self.pid] and self.enough({*wanted} & {*self.members})
-        if mine and wanted not in (self.members, self.target):
+        due = up[:1] == [self.pid] and wanted not in (self.members, self.target)
+        stalled = self.suspected & ({*self.target} - {*self.packs})
+        if (due or stalled) and self.enough({*wanted} & {*self.members}):
             self.target, self.packs, self.accepts = wanted, Map(), frozenset()
             attempt = (self.promised[0] + 1, self.pid)
             self.send(Propose(self.vid + 1, attempt, self.last), to={*wanted, self.pid})
@@ -172,6 +175,8 @@ class Member(Role):
         if vid == self.vid + 1 and n >= self.promised:
             self.promised, self.accepted = n, (n, plan)
             self.send(Accepted(vid, n), to=src)
+        elif vid == self.vid + 1:
+            self.send(Refused(vid, self.promised), to=src)
 
     @upon(Refused)
     def give_up(self, src: Pid, vid: Vid, seen: Attempt) -> None:

@@ -37,8 +37,8 @@ def test_a_new_view_costs_as_many_messages_as_it_has_rounds(
 
 
 OPINIONS: list[tuple[list[tuple[str, str]], Faults, int]] = [
-    ([("p1", "p3"), ("p2", "p1")], Faults(timers=0), 92),
-    ([("p1", "p2"), ("p2", "p1"), ("p3", "p1")], Faults(crashes=1, timers=1), 2_222),
+    ([("p1", "p3"), ("p2", "p1")], Faults(timers=0), 108),
+    ([("p1", "p2"), ("p2", "p1"), ("p3", "p1")], Faults(crashes=1, timers=1), 3_268),
 ]
 
 
@@ -199,3 +199,19 @@ def test_a_message_waits_for_its_view_at_the_sender_and_at_the_receiver() -> Non
     asks = "ask p4 Broadcast m=a", "ask p4 Join"
     run = played(SYNCHRONY, *asks, *phases, *early, "finish", setup={"n": 4})
     assert [len(process.have) for process in run.world.all(Process)] == [1] * 4
+
+
+@pytest.mark.parametrize(
+    "lead", [("deliver Request p4>*",), ("deliver Request p4>p2", "suspect p2 p1", "trust p2 p1")]
+)
+def test_the_group_goes_on_when_a_joiner_crashes(lead):
+    lines = "ask p4 Join", *lead, "crash p4", "finish", "ask p3 Broadcast m=a", "finish"
+    run = played("groups/virtual_synchrony", *lines, setup={"n": 4})
+    assert all(run.world.nodes[pid].have for pid in ("p2", "p3"))
+
+
+def test_a_leader_retries_when_its_rival_outbids_it_and_crashes():
+    first = "suspect p1 p2", "deliver Propose p1>p3", "deliver Pack p3>p1"
+    rival = "suspect p2 p1", "deliver Propose p2>p3", "crash p2"
+    run = played("groups/group_membership", *first, *rival, "finish")
+    assert run.world.nodes["p3"].members == ("p1", "p3")
