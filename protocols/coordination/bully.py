@@ -6,14 +6,15 @@ Promise  There is at most one leader that is up.  If somebody notices that there
 Model    Timed: a message takes at most `delay`.  Links may reorder, but lose and duplicate nothing.
          Any number of processes crash, and do not come back.  Nobody lies.
 Why      Silence of two delays means death, if no message is slower than that.  A higher process
-         that is up answers, and takes the election over.
+         that is up answers, and takes the election over.  A COORD may have been sent just before a
+         crash, so an election is repeated unless the sender has also answered it.
 Roles    p1, p2, .. know each other; the higher number wins.
 Cost     n-1 messages if the highest begins, and about n² if the lowest does.
 Source   Garcia-Molina, "Elections in a Distributed Computing System" (1982).
 """
 
-from playground.protocol import Ask, Instant, Message, Model, Nodes, Pid, Timer
-from playground.protocol import election, pids, upon
+from playground.protocol import Ask, Instant, Map, Message, Model, Nodes, Pid, System, Timer
+from playground.protocol import Verdict, election, eventually, pids, upon
 from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.model import TRUST, Assumption
@@ -38,17 +39,25 @@ class Process(election.Candidate):
     delay: Instant
     calls: bool = False  # is an election of its own under way?
     leader: Pid | None = None
+    unanswered: Map[Pid, int] = Map()  # ELECTIONs to each higher process that have had no OK
 
     @upon(Elect)
-    @upon(NoCoordinator)
     def call(self) -> None:
         """Ask all that are higher; if there is none, lead."""
         self.calls = True
         if self.higher:
             self.send(Election(), to=self.higher)
             self.set_timer(NoAnswer(), after=self.patience())
+            self.cancel_timer(NoCoordinator())
+            self.unanswered = Map((pid, self.unanswered.get(pid, 0) + 1) for pid in self.higher)
         else:
             self.lead()
+
+    @upon(NoCoordinator)
+    def call_again(self) -> None:
+        """No answer to an earlier election can still be in flight."""
+        self.unanswered = Map()
+        self.call()
 
     def patience(self) -> Instant:
         """Longer than there and back."""
@@ -67,7 +76,11 @@ class Process(election.Candidate):
     @upon(Ok)
     def give_way(self, src: Pid) -> None:
         """Somebody who is higher is up.  If it leads, it will say so."""
+        self.unanswered |= {src: max(self.unanswered.get(src, 0) - 1, 0)}
         self.cancel_timer(NoAnswer())
+        self.await_coordinator()
+
+    def await_coordinator(self) -> None:
         self.set_timer(NoCoordinator(), after=len(self.higher) * self.patience() + self.delay)
 
     @upon(NoAnswer)
@@ -80,7 +93,10 @@ class Process(election.Candidate):
     def follow(self, src: Pid) -> None:
         self.calls, self.leader = False, src
         self.cancel_timer(NoAnswer())
-        self.cancel_timer(NoCoordinator())
+        if self.unanswered.get(src):
+            self.await_coordinator()
+        else:
+            self.cancel_timer(NoCoordinator())
         self.output(Elected(src))
 
     def __pane__(self) -> Pane:
@@ -113,4 +129,10 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)
-elected = election.elected
+
+
+@eventually("LE.L1", lasting=False)
+def elected(system: System) -> Verdict:
+    """All processes that are up follow the highest of them."""
+    up = system.up(Process)
+    return bool(up) and all(process.leader == up[-1].pid for process in up)

@@ -69,7 +69,7 @@ def test_no_two_processes_of_a_ring_have_the_same_number() -> None:
     ("protocol", "setup", "lines", "options", "states"),
     [
         (RING, {"n": 4}, ["p1 Elect", "p2 Elect", "p3 Elect", "p4 Elect"], {}, 404),
-        (BULLY, {"n": 3}, ["p1 Elect"], {"crashes": 1, "horizon": 5}, 7727),
+        (BULLY, {"n": 3}, ["p1 Elect"], {"crashes": 1, "horizon": 5}, 8266),
         (ANONYMOUS, {"n": 2, "coins": True}, [], {"depth": 30}, 173),
         pytest.param(
             ANONYMOUS, {"n": 3, "coins": True}, [], {"depth": 40}, 4744, marks=pytest.mark.slow
@@ -94,3 +94,12 @@ def test_with_coins_a_leader_is_found_soon() -> None:
         [leader] = [node for node in run.world.nodes.values() if node.leader]  # type: ignore[attr-defined]
         phases.append(leader.lot[0])  # type: ignore[attr-defined]
     assert min(phases) == 1 < max(phases) < 10
+
+
+@pytest.mark.parametrize(
+    "stale", [("ask p3 Elect",), ("ask p1 Elect", "deliver Election p1>p3")], ids=["COORD", "OK"]
+)
+def test_messages_of_a_crashed_bully_do_not_end_a_later_election(stale):
+    later = "ask p1 Elect", "deliver Election p1>p2", "deliver Ok p2>p1"
+    run = played("coordination/bully", *stale, "crash p3", *later, "finish")
+    assert [run.world.nodes[pid].leader for pid in ("p1", "p2")] == ["p2", "p2"]
