@@ -25,7 +25,7 @@ Source   The pseudo-code in "Fault-Tolerant Distributed Services and Paxos" (lec
 from collections import Counter
 from typing import Annotated, Literal as OneOf
 
-from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role
+from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Output, Pid, Role, Timer
 from playground.protocol import System, Verdict, always, between, breaks, eventually, ever
 from playground.protocol import at_most_one, majority, pids, ranked, sent, showpiece, stable, upon
 from playground.protocol import consensus
@@ -45,6 +45,8 @@ class Impose(Message, label="IMPOSE"): ballot: Ballot; value: Value
 class Ack(Message, label="ACK"):       ballot: Ballot
 class Abort(Message, label="ABORT"):   ballot: Ballot; seen: Ballot | None
 class Decide(Message, label="DECIDE"): value: Value
+class Inquire(Message, label="ASK"):   pass
+class CatchUp(Timer):                  pass
 @answers(Propose, text="aborted", refusal=True)
 class Aborted(Output):                 ballot: Ballot
 # fmt: on
@@ -73,8 +75,24 @@ class Process(Role):
         self.ballot = self.i - len(self.all)
 
     def recover(self) -> None:
+        """The crash may have come between storing the decision and reporting it."""
         if self.ballot == 0:  # forgotten, or not used yet
             self.start()
+        if self.decided is not None:
+            self.output(Decided(self.decided))
+        self.set_timer(CatchUp())
+
+    @upon(CatchUp)
+    def catch_up(self) -> None:
+        """After a recovery, repeat the relay that the crash may have cut short, or ask for a
+        decision that was announced in the meantime."""
+        message = Inquire() if self.decided is None else Decide(self.decided)
+        self.send(message, to={*self.all} - {self.pid})
+
+    @upon(Inquire)
+    def inform(self, src: Pid) -> None:
+        if self.decided is not None:
+            self.send(Decide(self.decided), to=src)
 
     @upon(Propose)
     def propose(self, value: Value) -> None:

@@ -122,7 +122,7 @@ FICKLE = (*LIES, lead("p1", "p2"), lead("p2", "p1"))
     [
         (Faults(timers=1, extra=LIES), 1032),
         pytest.param(Faults(timers=0, extra=FICKLE), 1633, marks=pytest.mark.slow),
-        (Faults(timers=0, crashes=1, recoveries=1, extra=LIES), 1351),
+        (Faults(timers=0, crashes=1, recoveries=1, extra=LIES), 1271),
     ],
 )
 def test_two_of_two_agree_whatever_omega_says_and_when(faults: Faults, worlds: int) -> None:
@@ -256,7 +256,7 @@ def test_a_leader_that_comes_back_has_kept_its_value_and_calls_again() -> None:
 def test_who_comes_back_after_the_decision_is_told_it_by_its_own_ofcons() -> None:
     run = played(NAME, *ALL_PROPOSE, "leader * p1", "finish", "crash p1", "recover p1")
     sent = cost(run.state)["total"]
-    assert processes(run)[0].decided is None
+    assert processes(run)[0].decided == "v1"
     run.say("leader p1 p1")
     assert processes(run)[0].decided == "v1"
     assert cost(run.state)["total"] == sent
@@ -376,3 +376,24 @@ def test_a_decision_is_told_once_and_a_propose_after_it_returns_it() -> None:
     told = run.state.told["p2"]
     assert (told.output, told.step) == (Decided("v1"), run.state.step)
     assert processes(run)[1].mine == "v2"
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        ("deliver Decide p1>p2", "crash p2 after=1"),
+        (
+            "deliver Decide p1>p3",
+            "deliver Decide p1>p2",
+            "crash p2 after=0",
+            "recover p2",
+            "deliver Decide p3>p2",
+            "crash p2 after=0",
+        ),
+    ],
+    ids=["unreported", "missed"],
+)
+def test_a_follower_decides_after_a_crash(fault):
+    chosen = "leader * p1", "ask p1 Propose value=A", *["deliver *"] * 4
+    run = played("consensus/omega_consensus", *chosen, *fault, "recover p2", "finish")
+    assert (run.world.nodes["p2"].decided, run.outside()) == ("A", [])

@@ -99,8 +99,8 @@ def test_everybody_decides_the_same_in_every_order_of_messages(
     ("faults", "worlds"),
     [
         pytest.param(Faults(drops=2, duplicates=2), 2839, marks=pytest.mark.slow),
-        (Faults(crashes=1, recoveries=1, crash_points=4), 465),
-        (Faults(duplicates=1, crashes=1, recoveries=1), 1163),
+        (Faults(crashes=1, recoveries=1, crash_points=4), 655),
+        (Faults(duplicates=1, crashes=1, recoveries=1), 2215),
     ],
 )
 def test_two_proposers_of_two_agree_whatever_the_network_and_crashes_do(
