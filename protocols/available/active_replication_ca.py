@@ -10,6 +10,9 @@ Why      What is deterministic ends in the same state everywhere if all carry ou
          in the same order, and a broadcast in total order sees to that.  But this broadcast lets
          any group go on that believes the others to be dead.  So the service is consistent and
          available (CA), and a partition takes the first of the two away.
+Crashes  By default the sequencer answers before the others have its update.  If it crashes then,
+         the update is lost, and an item can be popped twice.  So sequential consistency survives
+         crashes only with `uniform`, where a replica answers once all have the update.
 Roles    p1, p2, .. are replicas, each with its own clients: `Call f=push value=A`.  `order` is the
          broadcast.  In a partition you tell each side who is left, as its membership service would:
          `ask p1 NewView members=(p1, p2)`.
@@ -25,6 +28,7 @@ from playground.protocol import always, at_most_one_per, initially, layer, servi
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.display import Pane, describe, label_as, layer_pane
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
+from protocols.broadcast._total_order import all_uniform
 
 
 class Update(Record):
@@ -79,19 +83,22 @@ label_as(Update, lambda u: u.f if u.value is None else f"{u.f} {describe(u.value
 
 
 def setup(
-    n: int = 3, object: Kind = "stack", order: Layers = Layers("broadcast/abcast_sequencer")
+    n: int = 3,
+    object: Kind = "stack",
+    order: Layers = Layers("broadcast/abcast_sequencer"),
+    uniform: bool = False,
 ) -> Nodes:
-    """Replicas p1.. pn of an object."""
+    """Replicas p1.. pn of an object; `uniform` is passed on to the broadcast."""
     return [Replica(pid, object, order[pid]) for pid in order]
 
 
 def model(nodes: Nodes) -> Model:
-    """Reads may be out of date."""
+    """Reads may be out of date.  Without a uniform broadcast, a crash can lose an update."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,
         recovery=False,
-        gives_up=("linearizable",),
+        gives_up=("linearizable",) if all_uniform(nodes) else ("linearizable", "sequential"),
     )
 
 

@@ -10,10 +10,11 @@ on (INSTALLED, RESUME).  Here you are that service, and must exclude only crashe
 `groups/group_membership` is a real one.
 """
 
-from playground.protocol import Map, Message, Pid, Record, Role, initially, upon
+from playground.protocol import Map, Message, Nodes, Pid, Record, Role, initially, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
 from playground.protocol.membership import NewView
+from playground.protocol.roles import stack
 
 Place = tuple[int, Pid]  # a number, and who gave it
 
@@ -104,6 +105,10 @@ class Member(Role):
         """Can nothing come before this place any more?"""
         return place[0] == len(self.log) + 1
 
+    def is_uniform(self) -> bool:
+        """Do its deliveries bind the others even if it crashes?"""
+        return False
+
     @upon(NewView)
     def lead(self, members: tuple[Pid, ...]) -> None:
         """Number the view by how many have gone, since you may have missed the one before."""
@@ -177,3 +182,9 @@ class Member(Role):
             unordered=as_list(self.open),
             members=as_list(self.members),
         )
+
+
+def all_uniform(nodes: Nodes) -> bool:
+    """Is every broadcast of this family in these nodes, or in their layers, uniform?"""
+    parts = (part for node in nodes for _, part in stack(node))
+    return all(part.is_uniform() for part in parts if isinstance(part, Member))

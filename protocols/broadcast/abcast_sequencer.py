@@ -24,7 +24,7 @@ from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.display import Pane, label_as
 from playground.protocol.replies import no_reply
-from protocols.broadcast._total_order import Item, Member, Place
+from protocols.broadcast._total_order import Item, Member, Place, all_uniform
 
 
 @no_reply
@@ -131,6 +131,9 @@ class Uniform(Process):
         super().begin()
         self.acks, self.stable = Map(), frozenset()
 
+    def is_uniform(self) -> bool:
+        return True
+
     def is_next(self, place: Place) -> bool:
         return place in self.stable and super().is_next(place)
 
@@ -177,8 +180,7 @@ def setup(n: int = 3, uniform: bool = False, direct: bool = False) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """What a process delivered before it crashed counts only if the broadcast is uniform."""
-    binds_all = all(isinstance(node, Uniform) for node in nodes)
-    uniform = () if binds_all else ("uniform_agreement", "uniform_total_order")
+    uniform = () if all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

@@ -18,6 +18,7 @@ from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, consensus,
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, layer_pane
+from protocols.broadcast._total_order import all_uniform
 
 
 class Process(Role):
@@ -54,8 +55,13 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """What the broadcast assumes comes on top."""
-    return Model(links=("duplicating", "reordering"), crashes=len(nodes) - 1, recovery=False)
+    """What the broadcast assumes comes on top.  Uniform agreement needs a uniform broadcast."""
+    return Model(
+        links=("duplicating", "reordering"),
+        crashes=len(nodes) - 1,
+        recovery=False,
+        gives_up=() if all_uniform(nodes) else ("agreement",),
+    )
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -28,7 +28,7 @@ from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
 from playground.protocol.display import Pane, label_as
 from playground.protocol.pictures import Network, picture, token_ring
-from protocols.broadcast._total_order import Item, Member, Place
+from protocols.broadcast._total_order import Item, Member, Place, all_uniform
 
 Hop = Annotated[int, ranked]
 
@@ -121,6 +121,9 @@ class Process(Member):
 class Uniform(Process):
     """Delivers a message only when all have it, as far as the token tells."""
 
+    def is_uniform(self) -> bool:
+        return True
+
     def is_next(self, place: Place) -> bool:
         everywhere = min(self.have.get(pid, 0) for pid in self.members)
         return place[0] <= everywhere and super().is_next(place)
@@ -181,8 +184,7 @@ def setup(n: int = 3, uniform: bool = False, on_request: bool = False) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """What a process delivered before it crashed counts only if the broadcast is uniform."""
-    binds_all = all(isinstance(node, Uniform) for node in nodes)
-    uniform = () if binds_all else ("uniform_agreement", "uniform_total_order")
+    uniform = () if all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

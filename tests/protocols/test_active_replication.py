@@ -52,3 +52,12 @@ def test_a_replica_that_crashes_is_replaced(seed: int, steps: int, effects: int)
         run.say(line)
     assert (run.outside(), bugs(run.state, run.properties)) == ([], [])
     assert run.verdicts()["answered"] == "reached"
+
+
+@pytest.mark.parametrize(("uniform", "verdict"), [(True, "holds"), (False, "violated")])
+def test_only_a_uniform_broadcast_keeps_the_pop_of_a_crashed_sequencer(uniform, verdict):
+    pop = "ask p2 Call f=push value=A", "finish", "ask p1 Call f=pop", "crash p1"
+    change = "ask p2 NewView members=(p2,p3)", "deliver Flush p2>p3", "finish"
+    run = played(NAME, *pop, *change, "ask p2 Call f=pop", "finish", setup={"uniform": uniform})
+    assert (run.verdicts()["sequential"], bugs(run.state, run.properties)) == (verdict, [])
+    assert ("sequential" not in run.world.rules.model.gives_up) == uniform
