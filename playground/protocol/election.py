@@ -53,9 +53,10 @@ def agreement(system: System) -> Verdict:
 
 @eventually("LE.L1", lasting=False)
 def elected(system: System) -> Verdict:
-    """Every process that is up knows a leader that is up."""
-    up = {p.pid for p in system.up(Candidate)}
-    return all(p.leader in up for p in system.up(Candidate))
+    """All processes that are up follow the same leader, which is one of them."""
+    up = system.up(Candidate)
+    leaders = {p.leader for p in up}
+    return len(leaders) == 1 and leaders <= {p.pid for p in up}
 
 
 @picture()

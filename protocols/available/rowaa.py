@@ -23,8 +23,9 @@ Quorum   With `quorum`, nothing is done with less than a majority.  Then one of 
          read takes the newest of a majority.  A writer guesses a timestamp.  If a majority shows a
          newer one, it writes again, above that.
 Limits   Without `quorum` nothing orders concurrent writes: servers may store them in different
-         orders, and differ until a probe finds that out.  And with or without, of two reads during
-         a write the first may see the new value, and the second the old one.
+         orders, and differ until the next write.  With or without it, they also differ after a
+         write that its client abandons, since clients probe only while a server is missing.  And of
+         two reads during a write the first may see the new value, and the second the old one.
 Cost     A write is 2n messages and 2 delays, with n servers, and n more messages that tell the
          servers who took part; each server writes to disk once, and again when it gets that news.
          A read is 2 messages and 2 delays.  With `quorum` it is 2 messages for each server of a
@@ -409,11 +410,12 @@ def model(nodes: Nodes) -> Model:
     not delayed.  A reader may see first new, then old, even if nothing fails; and without a quorum
     the register is not even regular, as silence is taken for death."""
     [client, *_] = [node for node in nodes if isinstance(node, Client)]
+    weaker = () if isinstance(client, QuorumClient) else ("regular",)
     return Model(
         links=("lossy", "duplicating", "reordering"),
         crashes=len(client.servers) - client.least,
         partitions="drop",
-        gives_up=("atomic",) if isinstance(client, QuorumClient) else ("regular", "atomic"),
+        gives_up=(*weaker, "atomic", "unanimous"),
     )
 
 

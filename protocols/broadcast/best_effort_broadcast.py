@@ -13,7 +13,7 @@ Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts"
 """
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
-from playground.protocol import broadcast, outputs, pids, showpiece, upon
+from playground.protocol import broadcast, eventually, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_log, label_as
 
@@ -72,7 +72,17 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 integrity = broadcast.integrity
-validity = broadcast.validity
+
+
+@eventually(sees=[broadcast.history], lasting=False)
+def validity(system: System) -> Verdict:
+    """Every process that is up has delivered the messages of all senders that are up."""
+    every = broadcast.read(system)
+    up = [every.get(p.pid, broadcast.Log()) for p in system.up(Role)]
+    due = {message for log in up for message in log.knew}
+    return bool(every) and all(due <= {*log.delivered} for log in up)
+
+
 agreement = broadcast.agreement
 uniform_agreement = broadcast.uniform_agreement
 fifo = broadcast.fifo

@@ -16,9 +16,10 @@ Source   Birman, Schiper and Stephenson, "Lightweight Causal and Atomic Group Mu
 """
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, System, Verdict
-from playground.protocol import broadcast, pids, showpiece, upon
+from playground.protocol import broadcast, eventually, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, label_as
+from protocols.broadcast import best_effort_broadcast
 
 VectorTime = Map[Pid, int]  # how many messages of each process
 
@@ -96,7 +97,18 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 integrity = broadcast.integrity
-validity = broadcast.validity
+
+
+@eventually(sees=[broadcast.history], lasting=False)
+def validity(system: System) -> Verdict:
+    """Every process that is up has delivered its own messages, and all others unless a sender has
+    crashed: any message may depend on one that the crash has lost."""
+    senders = {pid for pid, log in broadcast.read(system).items() if log.knew}
+    if senders <= {p.pid for p in system.up(Process)}:
+        return best_effort_broadcast.validity(system)
+    return broadcast.validity(system)
+
+
 agreement = broadcast.agreement
 uniform_agreement = broadcast.uniform_agreement
 fifo = broadcast.fifo

@@ -18,6 +18,7 @@ from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, Role, Syst
 from playground.protocol import broadcast, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_pairs, describe, label_as, subscript
+from protocols.broadcast import best_effort_broadcast
 
 
 # fmt: off
@@ -83,7 +84,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 integrity = broadcast.integrity
-validity = broadcast.validity
+validity = best_effort_broadcast.validity
 agreement = broadcast.agreement
 uniform_agreement = broadcast.uniform_agreement
 fifo = broadcast.fifo

@@ -16,7 +16,7 @@ Source   Le Lann (1977); Chang and Roberts, "An Improved Algorithm for Decentral
 """
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, System, election, in_flight, pids
-from playground.protocol import upon
+from playground.protocol import Clash, Verdict, always, upon
 from playground.protocol.display import Pane
 from playground.protocol.election import Elect, Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
@@ -109,6 +109,16 @@ news = in_flight(Leader)
 one_leader = election.one_leader
 agreement = election.agreement
 elected = election.elected
+
+
+@always()
+def highest_wins(system: System) -> Verdict:
+    """Only the process with the highest number is elected."""
+    highest = max(system.all(Process), key=lambda p: p.number).pid
+    for p in system.up(Process):
+        if p.leader not in (None, highest):
+            return Clash(f"{p.pid} elected {p.leader}, but {highest} has the highest number")
+    return True
 
 
 @picture(sees=[bids, news])

@@ -70,7 +70,12 @@ def setup(n: int = 3) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """Nothing is known of delays; anybody may crash, and come back."""
-    return Model(timing="timed", links=("duplicating", "reordering"), crashes=len(nodes))
+    return Model(
+        timing="timed",
+        links=("duplicating", "reordering"),
+        crashes=len(nodes),
+        gives_up=("completeness",),
+    )
 
 
 def workload(nodes: Nodes) -> list[Ask]:

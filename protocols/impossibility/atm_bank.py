@@ -174,8 +174,23 @@ def debited_once(system: System) -> Verdict:
 def no_free_cash(system: System) -> Verdict:
     """Cash comes out only for what is debited."""
     [bank] = system.all(Bank)
-    free = {paid.tx for _, paid in system.seen(cash)} - set(dict(bank.ledger))
-    return not free or Clash(f"withdrawal {min(free)} is paid, and not debited")
+    debits = dict(bank.ledger)
+    for tx, amount in sorted(_paid_out(system)):
+        if tx not in debits:
+            return Clash(f"withdrawal {tx} is paid, and not debited")
+        if amount > debits[tx]:
+            return Clash(f"withdrawal {tx} pays {amount} for a debit of {debits[tx]}")
+    return True
+
+
+def _paid_out(system: System) -> set[tuple[Number, int]]:
+    return {(paid.tx, paid.amount) for _, paid in system.seen(cash)}
+
+
+def _owed(system: System) -> set[Number]:
+    """The withdrawals for which less cash came out than was debited."""
+    [bank], paid = system.all(Bank), dict(sorted(_paid_out(system)))
+    return {tx for tx, amount in bank.ledger if tx not in paid or paid[tx] < amount}
 
 
 @always("AB.S3", sees=[payments])
@@ -190,16 +205,15 @@ def paid_once(system: System) -> Verdict:
 def settled_is_paid(system: System) -> Verdict:
     """What the bank takes for settled has been paid out."""
     [bank] = system.all(Bank)
-    settled = set(dict(bank.ledger)) - bank.unpaid
-    unpaid = settled - {paid.tx for _, paid in system.seen(cash)}
+    unpaid = _owed(system) - bank.unpaid
     return not unpaid or Clash(f"withdrawal {min(unpaid)} counts as settled, and is not paid")
 
 
 @eventually(sees=[cash], lasting=False)
 def paid(system: System) -> Verdict:
-    """The bank has debited something, and all of it is paid out."""
+    """The bank has debited something, all of it is paid out, and no withdrawal is open."""
     [bank] = system.all(Bank)
-    return bool(bank.ledger) and set(dict(bank.ledger)) <= {c.tx for _, c in system.seen(cash)}
+    return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
 
 
 @picture(sees=[payments])

@@ -51,8 +51,9 @@ def processes(ic: Mapping[Pid, Role]) -> list[Process]:
 
 
 def model(nodes: Nodes) -> Model:
-    """What the inner protocol assumes comes on top."""
-    return Model(timing="rounds", crashes=len(nodes), byzantine=len(nodes), recovery=False)
+    """The rule needs a loyal majority.  What the inner protocol assumes comes on top."""
+    minority = (len(nodes) - 1) // 2
+    return Model(timing="rounds", crashes=minority, byzantine=minority, recovery=False)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
