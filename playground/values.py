@@ -118,7 +118,7 @@ def _in_order(items: Collection[V]) -> list[V]:
     by_text = any(map(_holds_sets, items))
     try:
         return sorted(items, key=text if by_text else None)  # type: ignore[type-var, arg-type]
-    except TypeError:  # items of several types have no order of their own
+    except (TypeError, AttributeError):  # items of several types have no order of their own
         return sorted(items, key=_sort_key)
 
 

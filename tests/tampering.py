@@ -95,7 +95,7 @@ def draw(session, before):
     stacked(drawings(session, before, state), 80)
     for picture in as_json(session):
         assert "cannot be drawn" not in picture["note"], picture["note"]
-    happened(session.event(state.step))
+    happened(session.last())
 
 
 def play(session, lines):

@@ -46,7 +46,7 @@ from playground.session.transitions import (
     Verb,
     start,
 )
-from playground.session.verdicts import PATIENCE, FairRun, Slowly, Word, at_once, verdicts
+from playground.session.verdicts import LIVE, PATIENCE, FairRun, Slowly, Word, at_once, verdicts
 from playground.session.waiting import why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -389,7 +389,7 @@ class Session:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
         steady = Steady()
         live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
-        self.run(live, PATIENCE)
+        self.run(live, LIVE if self.world.tampered else PATIENCE)
         self._led = None  # `run live` must not resume a schedule that stops at the goals
 
     def reached(self, state: State) -> bool:

@@ -208,9 +208,10 @@ class FairRun:
             self._progress = state.asks, len(self._rounds)
         self._seen[form] = len(self._rounds), state.world
         self._rounds.append(form)
-        hinted = state.clock.hinted and state.world.time is None
-        self.storm = hinted and len(self._rounds) - self._progress[1] > STORM
-        return self.storm
+        stalled = state.world.time is None and len(self._rounds) - self._progress[1] > STORM
+        self.storm = stalled and state.clock.hinted
+        # A forgery can block one slot for good, while retries add others and so never repeat.
+        return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
 
 
 class Future(NamedTuple):

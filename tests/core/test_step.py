@@ -51,6 +51,7 @@ from playground.protocol import (
     stable,
     upon,
 )
+from playground.values import replace
 
 
 class Ping(Message):
