@@ -243,9 +243,9 @@ async def test_what_is_for_one_lane_only_is_told_so() -> None:
 async def test_more_of_the_chosen_lane_is_seen_by_keys() -> None:
     async with starting(beside(), (120, 24)) as d:
         await d.press("space")
-        assert "r2 replies 0/2" not in d.text()
+        assert "S5 ▸value A" not in d.text()
         await d.press(*["down"] * 12)
-        assert "r2 replies 0/2" in d.text()
+        assert "S5 ▸value A" in d.text()
 
 
 @on_screen

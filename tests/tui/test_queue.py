@@ -155,7 +155,7 @@ async def test_messages_steps_and_nodes_are_copied_as_they_can_be_typed() -> Non
         assert d.app.clipboard == "Accept p1>a1 n=(1,p1) value=A"
         await d.press("down", "asterisk", "asterisk", "Y", "escape")
         assert d.app.clipboard == "\n".join(f"Accept p1>a{n} n=(1,p1) value=A" for n in (2, 3))
-        await d.press("3", "Y")
+        await d.press("3", "3", "Y")  # the first 3 answers the open question
         assert d.app.clipboard == "ask p2 Propose value=B"
         await d.press("1", "Y")
         assert "p1.phase = accept" in d.app.clipboard.splitlines()
