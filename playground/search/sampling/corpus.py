@@ -46,11 +46,12 @@ class _Pool:
 
 
 class Corpus:
-    """States and steps have separate pools, as there are far more kinds of state."""
+    """Each kind of feature has its own pool, or the many states would crowd out the rest."""
 
     def __init__(self, features: Features) -> None:
         self._features = features
         self._states, self._steps = _Pool(), _Pool()
+        self._truncations, self._conflicts = _Pool(), _Pool()
 
     def __bool__(self) -> bool:
         return bool(self._steps.entries)
@@ -59,14 +60,19 @@ class Corpus:
         """Record what a run has done since it was last added."""
         run = adversary.run
         if run.changes:
-            saved = adversary.fork()
-            self._states.add(self._features.of_state(run), saved)
-            for feature in dict.fromkeys(map(self._features.of_change, run.changes)):
+            saved, shape = adversary.fork(), self._features.of_state(run)
+            self._states.add(shape, saved)
+            for feature, change in {self._features.of_change(c): c for c in run.changes}.items():
                 self._steps.add(feature, saved)
+                if self._features.truncates(change):
+                    self._truncations.add((feature, shape), saved)
+            if conflict := self._features.of_conflict(run):
+                self._conflicts.add(conflict, saved)
             run.changes.clear()
 
     def pick(self, random: Random) -> Adversary:
-        pool = self._steps if random.random() < 0.5 else self._states
+        pools = self._states, self._steps, self._truncations, self._conflicts, self._conflicts
+        pool = random.choice([pool for pool in pools if pool.entries])
         entry = min(random.choices(pool.entries, k=TOURNAMENT), key=_Entry.cost)
         entry.visits += 1
         return entry.adversary.fork()

@@ -21,7 +21,7 @@ def epoch(strategy: Strategy) -> None:
     """Connect a quorum, provoke a change of leader, and submit requests."""
     adversary, random = strategy.adversary, strategy.random
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0)
-    previous = strategy.side
+    previous = _recently_active(strategy.run)
     side = strategy.side = _quorum(strategy)
     if random.random() < strategy.crashes / 2:
         adversary.crash(side)
@@ -43,15 +43,16 @@ def _quorum(strategy: Strategy) -> list[Pid]:
     tolerated = min(run.model.crashes + limits.byzantine, (len(limits.counted) - 1) // 2)
     count = min(max(tolerated, 1), len(honest) - 1) if honest and random.random() < 0.85 else 0
     isolated = random.sample(honest, count)
-    latest = _last_active(run)  # it may be the only one that knows something
+    latest = next(iter(_recently_active(run)), None)  # it may be the only one that knows something
     if isolated and latest and latest in honest and random.random() < 0.5:
         isolated[0] = latest
     return [pid for pid in run.pids if pid not in isolated]
 
 
-def _last_active(run: Run) -> Pid | None:
-    events = (a for a in reversed(run.log) if isinstance(a, Deliver | Fire | Ask))
-    return next(map(node_of, events), None)
+def _recently_active(run: Run) -> list[Pid]:
+    """Return the nodes that took the last few steps, the latest first."""
+    recent = reversed(run.log[-len(run.pids) - 1 :])
+    return [node_of(action) for action in recent if isinstance(action, Deliver | Fire | Ask)]
 
 
 def _elect(strategy: Strategy, returning: list[Pid]) -> None:

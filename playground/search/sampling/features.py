@@ -28,6 +28,25 @@ class Features:
         counts = Counter([field for row in rows for field in row if field[1]])
         return tuple(sorted(tuple([counts.get(field, 0) for field in row]) for row in rows))
 
+    def of_conflict(self, run: Run) -> Hashable:
+        """If two nodes have different entries at one position of a log, the lengths of all logs and
+        which counters have moved; otherwise None.  Any Map with integer keys counts as a log."""
+        rows = [self._of(i, body) for i, body in enumerate(run.bodies)]
+        entries: dict[tuple[str, int], Any] = {}
+        for name, log in ((n, v) for row in rows for n, v in row.items() if _is_log(v)):
+            if any(entries.setdefault((name, k), entry) != entry for k, entry in log.items()):
+                return name, *sorted(_outline(row, name) for row in rows)
+        return None
+
+    def truncates(self, change: Change) -> bool:
+        """Did a running node remove or overwrite entries of a log?"""
+        i, before, _, after = change
+        new = self._of(i, after)
+        return not self._behaviour.bodies[i][after].down and any(
+            _is_log(log) and _relation(log, new.get(name)) not in ("same", "more")
+            for name, log in self._of(i, before).items()
+        )
+
     def of_change(self, change: Change) -> Hashable:
         """The kind of event, and how each variable changed.  A vote from an older term that is
         counted, or a log that loses entries, is a feature of its own."""
@@ -49,6 +68,15 @@ class Features:
                 for name in part.variables():
                     found[f"{path[0]}.{name}" if name in found else name] = getattr(part, name)
         return found
+
+
+def _is_log(value: Any) -> bool:
+    return isinstance(value, dict) and type(next(iter(value), None)) is int
+
+
+def _outline(variables: dict[str, Any], name: str) -> tuple[int, ...]:
+    length = len(variables[name]) if _is_log(variables.get(name)) else 0
+    return min(length, 3), *[value > 0 for value in variables.values() if type(value) is int]
 
 
 def _event(action: Action, variables: dict[str, Any]) -> Hashable:
