@@ -1,0 +1,55 @@
+"""`playground fuzz`: its verdicts, its files and its workers."""
+
+from runpy import run_path
+
+import pytest
+
+from playground.search.sampling import fuzzer
+
+BUG = ("fuzz", "paxos", "--set", "bug=decide_on_accept")
+STALL = ("fuzz", "ring_lcr", "--set", "bug=passive", "--steps", "500")
+
+
+def test_finding_nothing_is_no_proof(cli):
+    ran = cli("fuzz", "abd_regular", "--steps", "300")
+    assert ran.status == 0 and "do not prove" in ran.out and "Not checked: atomic." in ran.out
+
+
+def test_a_scenario_is_fuzzed_from_the_given_step(cli):
+    ran = cli("fuzz", "rf_figure8", "--until", "4", "--jobs", "1", "--json")
+    assert ran.status == 1 and ran.json["violation"]["bug"]
+
+
+@pytest.mark.parametrize("command", [BUG, STALL])
+def test_a_saved_scenario_plays_and_a_saved_test_fails(cli, tmp_path, command):
+    for name in ("found.toml", "found.toml", "test_found.py"):
+        assert cli(*command, "--save", tmp_path / name).status == 1
+    assert cli("play", tmp_path / "found.toml").status == 0
+    [test] = [
+        f for n, f in run_path(str(tmp_path / "test_found.py")).items() if n.startswith("test_")
+    ]
+    with pytest.raises(AssertionError):
+        test()
+
+
+@pytest.mark.parametrize("option", ["--jobs", pytest.param("--cluster", marks=pytest.mark.slow)])
+def test_workers_find_what_one_process_finds(cli, monkeypatch, request, option):
+    monkeypatch.setattr(fuzzer, "FIRST_BATCH", (0, 0))  # or no worker would be needed
+    where = "2" if option == "--jobs" else request.getfixturevalue("cluster")
+    alone = cli(*BUG, "--json", "--jobs", "1").json
+    shared = cli(*BUG, "--json", "--time", "120", option, where).json
+    assert shared["workers"] == 2 and shared["violation"] == alone["violation"] is not None
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        (["--time", "nan"], "number of seconds"),
+        (["--property", "agrement"], "agreement"),
+        (["--jobs", "2", "--cluster", "local"], "leave out --jobs"),
+        (["--save", "found.txt"], ".toml or .py"),
+    ],
+)
+def test_bad_input_is_refused(cli, options, message):
+    ran = cli("fuzz", "paxos", *options)
+    assert ran.status == 2 and message in ran.err

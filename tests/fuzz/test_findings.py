@@ -1,0 +1,92 @@
+"""What the fuzzer finds without hints, and what it leaves alone."""
+
+import pytest
+
+from benchmarks.planted import HELD_OUT, TUNING
+from playground.cli.new import SCAFFOLD
+from playground.session_search.failing_run import FailingRun
+from playground.session_search.job import Searcher, SearchTask
+from playground.session_search.search_report import walk
+from playground.session_search.snapshot import SessionSnapshot
+from playground.testing import fuzz, load, replay
+from tests.helpers import played
+
+
+def echo(folder, right, wrong):
+    source = (SCAFFOLD / "echo.py").read_text("utf-8")
+    assert right in source
+    (folder / "edited.py").write_text(source.replace(right, wrong), "utf-8")
+    return load(str(folder / "edited.py"))
+
+
+@pytest.mark.parametrize(
+    ("name", "setup", "needs"),
+    [
+        ("two_phase_commit", {"bug": "vote_before_log", "participants": 1}, "after="),
+        ("lease_service", {"bug": "no_reboot_wait"}, "recover"),
+        ("lockstep_rounds", {"bug": "equal_rounds", "n": 2, "rho": "0.2", "D": 1}, "clock"),
+        ("sm", {"bug": "takes_short"}, "corrupt"),
+        ("raft", {"bug": "any_log_wins"}, "ElectionTimeout"),
+    ],
+)
+def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
+    found = fuzz(load(name), 50_000, setup=setup).violation
+    assert found.kind == "safety" and found.minimal and len(found.trace) < 25
+    assert any(needs in line for line in found.trace)
+    again = replay(load(name), found.trace, setup)
+    assert found.property.name in again.bugs and again.outside == []
+
+
+@pytest.mark.parametrize(
+    "name", ["raft", "paxos", "two_phase_commit", "dynamo", "first_vote", "round_synchronizer"]
+)
+def test_losing_a_request_or_blocking_by_design_is_no_alarm(name):
+    assert fuzz(load(name), 1_500).check().effort.liveness_checks > 3
+
+
+def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
+    result = fuzz(echo(tmp_path, "self.set_timer(Again())", "pass"), 500)
+    assert result.violation.kind == "dead_end"
+    assert [line.split()[0] for line in result.violation.trace[:2]] == ["ask", "drop"]
+    with pytest.raises(AssertionError, match="answered can no longer be reached"):
+        result.check()
+
+
+def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path):
+    retry = '"""The question may be lost, or the answer."""'
+    protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
+    found = fuzz(protocol, 1_500, properties=["answered"]).violation
+    assert found.kind == "no_progress" and "no progress in" in found.why
+
+
+def test_an_exception_comes_with_a_short_run(tmp_path):
+    with pytest.raises(FailingRun, match="ZeroDivisionError") as raised:
+        fuzz(echo(tmp_path, "self.answer = text", "1 / 0"), 300)
+    assert len(raised.value.trace) == 3
+
+
+def test_a_handler_may_refuse_an_invented_input(tmp_path):
+    guard = '"""One question at a time."""'
+    protocol = echo(tmp_path, guard, "if text.isupper(): raise ValueError(text)")
+    assert fuzz(protocol, 500).violation is None
+
+
+def test_an_unknown_excuse_is_refused():
+    with pytest.raises(ValueError, match="permanent crash"):
+        load("paxos").property("decided").unless("rain")
+
+
+def test_the_screen_fuzzes_from_a_partition_and_walks_the_counterexample():
+    session = played(
+        "paxos", "ask p1 Propose value=A", "cut p1 | a1", setup={"bug": "decide_on_accept"}
+    )
+    task = SearchTask(SessionSnapshot.of(session), "fuzz seed=1")
+    report = Searcher().answer(task, lambda _: None).what
+    trail = walk(session, report, session.history.branch, session.state.step)
+    assert report.bug and report.lines[0] == "heal"
+    assert session.state.broken and trail.last == session.state.step
+
+
+def test_the_planted_bugs_of_the_benchmark_still_apply(tmp_path):
+    for bug in (*TUNING, *HELD_OUT):
+        assert compile(bug.write(tmp_path).read_text("utf-8"), bug.name, "exec")

@@ -1,0 +1,72 @@
+"""The random runner agrees with `core.step`, and the fuzzer's moves stay inside the model."""
+
+from collections import Counter
+from random import Random
+
+import pytest
+
+from playground.catalog.catalog import names
+from playground.core import perform
+from playground.core.assumptions import breaches
+from playground.search import Bounds, Faults
+from playground.search.sampling.adversary import Adversary
+from playground.search.sampling.checker import Checker
+from playground.search.sampling.fuzzer import PORTFOLIO
+from playground.search.sampling.run import Run
+from playground.search.sampling.strategies import Strategy
+from playground.search.sampling.traitors import corruptions
+from playground.search.walk import walk
+from playground.session_search.fuzz.batches import fuzzer_for
+from playground.session_search.fuzz.planning import Scope
+from tests.helpers import session
+
+ONE_OF_EACH_MODEL = (
+    "raft", "flood_set", "sm", "lease_service", "primary_backup", "buffers", "ben_or",
+    "shared_registers", "token_mutex",
+)  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(
+            name, marks=() if name.split("/")[1] in ONE_OF_EACH_MODEL else pytest.mark.slow
+        )
+        for name in names()
+    ],
+)
+def test_the_core_reaches_the_same_world_without_leaving_the_model(name):
+    fuzzer = fuzzer_for(session(name), Scope())
+    runner = fuzzer.runner
+    for seed, (phase, count) in enumerate(PORTFOLIO):
+        random, run = Random(seed), Run(runner, Checker(runner.behaviour, ()))
+        adversary = Adversary(run, fuzzer.limits, random)
+        adversary.requests, adversary.quota = fuzzer.plan.inputs.select(random), 3
+        for corruption in corruptions(fuzzer.limits, random):
+            adversary.attempt(corruption)
+        adversary.ask_workload()
+        strategy = Strategy(adversary)
+        adversary.rates = adversary.rates._replace(crash_point=0.1, duplicate=0.1)
+        for _ in range(count):
+            phase(strategy)
+        world = runner.start
+        for action in run.log:
+            step = perform(world, action)
+            assert breaches(world, action, step) == []
+            world = step.world
+        assert runner.behaviour.split(world) == [run.body(pid) for pid in run.pids]
+        assert Counter(world.network) == Counter(run.network)
+        assert (world.ghosts, world.spoken, world.down) == (run.ghosts, run.spoken, run.down)
+        assert (world.time and world.time.now) == run.now
+    assert runner.steps > 20
+
+
+def test_a_walk_computes_hardly_more_than_the_steps_it_takes():
+    result = walk(session("raft").world, walks=2)
+    assert result.calls < 1.2 * result.transitions
+
+
+@pytest.mark.parametrize("bound", [{"states": 100}, {"memory": 100_000}, {"seconds": 0}])
+def test_a_bound_stops_a_walk_before_its_end(bound):
+    result = walk(session("raft").world, (), Faults(), Bounds(depth=10**6, **bound))
+    assert [result.stopped] == list(bound) and result.transitions < 200
