@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from math import inf
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,12 +16,27 @@ from playground.search import Bounds, Faults, Result
 from playground.session.schedule import Odds
 from playground.session.session import Session
 from playground.session.verdicts import Word, bugs
+from playground.session_search import search_inputs
+from playground.session_search.fuzz import campaign
+from playground.session_search.fuzz.planning import Scope
+from playground.session_search.fuzz.result import FuzzResult
 from playground.session_search.library import search
 from playground.text.errors import BadInput
 
 __all__ = [
-    "BadInput", "Bounds", "Faults", "ProtocolFile", "Replayed", "Result", "Summary",
-    "load", "replay", "search", "simulate",
+    "BadInput",
+    "Bounds",
+    "Faults",
+    "FuzzResult",
+    "ProtocolFile",
+    "Replayed",
+    "Result",
+    "Summary",
+    "fuzz",
+    "load",
+    "replay",
+    "search",
+    "simulate",
 ]  # fmt: skip
 
 
@@ -54,6 +70,36 @@ def simulate(
     """
     plan = Plan(protocol, setup, asks, schedule, Odds(loss, duplicate, crash))
     return simulation.simulate(plan, runs, seed)
+
+
+def fuzz(
+    protocol: ProtocolFile,
+    steps: int | None = None,
+    *,
+    seconds: float | None = None,
+    setup: Mapping[str, Any] = Map(),
+    asks: Sequence[str] = (),
+    properties: Sequence[str] = (),
+    seed: int = 0,
+) -> FuzzResult:
+    """Look for bugs as `playground fuzz` does, in this process.  `check()` on the result fails with
+    the counterexample.  Raises BadInput, also if a handler raises an exception.
+
+    steps       the budget, which gives the same result on every machine; 20,000 without `seconds`
+    asks        exactly these inputs, such as "p1 Propose value=A", instead of the varied workload
+    properties  names; by default all that the model promises
+    """
+    if not isinstance(protocol, ProtocolFile):
+        raise BadInput("fuzz takes a protocol as load() returns it, not its module or its name")
+    if any(limit is not None and not limit > 0 for limit in (steps, seconds)):
+        raise BadInput("steps and seconds must be positive")
+    session = Session(protocol, setup)
+    scope = Scope(search_inputs.asks(session, asks), not asks, tuple(properties), seed)
+    budget = campaign.Budget(seconds or inf, steps or (inf if seconds else 20_000))
+    result = campaign.fuzz(session, scope, budget)
+    if result.stopped == "interrupt":  # an interrupted test must not pass
+        raise KeyboardInterrupt
+    return result
 
 
 class Replayed(NamedTuple):

@@ -6,7 +6,7 @@ from abc import ABC
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from inspect import cleandoc
-from typing import Any, Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol, TypeVar, get_args
 from warnings import warn
 
 from playground.protocol.containment import bounded, in_plain_words
@@ -57,6 +57,7 @@ class Clash(str):
 Verdict = bool | Clash
 Check = Callable[[System], Verdict]
 Kind = Literal["always", "between", "eventually"]
+Excuse = Literal["crash", "permanent crash", "loss", "suspicion", "traitor"]
 
 
 @dataclass(frozen=True)
@@ -82,6 +83,7 @@ class Property:
     doc: str = ""
     lasting: bool = True
     each: type[Role] | None = None
+    excuses: frozenset[Excuse] = frozenset()  # see `unless`
 
     def __post_init__(self) -> None:
         """Warns of what is no assumption: nobody can leave it, so the property does not need it."""
@@ -96,6 +98,14 @@ class Property:
     def known_as(self, *ids: str, needs: Iterable[Assumption] | None = None) -> Property:
         """The same property under a protocol's own ids."""
         return replace(self, ids=ids, needs=self.needs if needs is None else frozenset(needs))
+
+    def unless(self, *excuses: Excuse) -> Property:
+        """Return the same goal, which the fuzzer does not expect after any of these faults."""
+        if self.kind != "eventually":
+            raise TypeError(f"{self.name} is not a goal; a safety property names what it `needs`")
+        if not set(excuses) <= set(get_args(Excuse)):
+            raise ValueError(f"unless takes some of: {', '.join(get_args(Excuse))}")
+        return replace(self, excuses=frozenset(excuses))
 
     def __call__(self, *systems: System) -> Verdict:
         # `tampered` is no part of System, which users may implement in their tests.

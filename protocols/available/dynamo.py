@@ -417,7 +417,8 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [("w1", Put("A", "x")), ("r1", Get("x"))]
+    asks: list[Ask] = [("w1", Put("A", "x")), ("r1", Get("x"))]
+    return [ask for ask in asks if any(node.pid == ask[0] for node in nodes)]
 
 
 regular = registers.regular.known_as("DY.S3")

@@ -114,7 +114,7 @@ results = outputs(Result)
 @always("BV.S1", sees=[results])
 def right(system: System) -> Verdict:
     """The client gets the right result."""
-    for pid, (x, y) in sorted(system.seen(results)):
+    for pid, (x, y) in sorted(system.seen(results), key=repr):
         if y != x * x:
             return Clash(f"{pid} believes that the square of {x} is {y}")
     return True

@@ -204,7 +204,7 @@ same_messages = groups.same_messages
 same_view = groups.same_view
 causal_order = groups.causal_order
 settled = groups.settled
-validity = broadcast.validity
+validity = broadcast.validity.unless("suspicion")  # an excluded process delivers nothing
 views = groups.views
 
 

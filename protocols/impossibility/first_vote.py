@@ -81,7 +81,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 agreement = consensus.agreement
 validity = consensus.validity
 irrevocable = consensus.irrevocable
-decided = consensus.termination(Judge, Voter)
+decided = consensus.termination(Judge, Voter).unless("crash")
 
 
 @showpiece(sees=[consensus.decisions], crashes=1)

@@ -195,6 +195,9 @@ def spread(system: System) -> Verdict:
     return all(len(actor.useful) == actor.rounds for actor in system.correct(Actor))
 
 
+spread = spread.unless("crash", "traitor")
+
+
 @measure(sees=[fines])
 def payoff_of_p1(system: System) -> int:
     """What p1 has gained."""

@@ -208,5 +208,5 @@ def workload(nodes: Nodes) -> list[Ask]:
 agreement = consensus.agreement
 validity = consensus.validity
 irrevocable = consensus.irrevocable
-decided = consensus.termination(Process)
+decided = consensus.termination(Process).unless("permanent crash")
 proposed_and_decided = consensus.proposed_and_decided

@@ -33,7 +33,7 @@ def test_a_protocol_passes_its_own_test(cli: Cli, folder: Path) -> None:
         cwd=folder, env=environment(PYTEST_DISABLE_PLUGIN_AUTOLOAD="1"),
         capture_output=True, text=True, check=False,
     )  # fmt: skip
-    assert "4 passed" in tested.stdout, tested.stdout
+    assert "5 passed" in tested.stdout, tested.stdout
 
 
 def test_a_scenario_can_be_played(cli: Cli, folder: Path) -> None:

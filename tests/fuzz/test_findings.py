@@ -38,7 +38,16 @@ def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
 
 
 @pytest.mark.parametrize(
-    "name", ["raft", "paxos", "two_phase_commit", "dynamo", "first_vote", "round_synchronizer"]
+    "name",
+    [
+        "raft",
+        "paxos",
+        "two_phase_commit",
+        "dynamo",
+        "first_vote",
+        "round_synchronizer",
+        "viewstamped_replication",
+    ],
 )
 def test_losing_a_request_or_blocking_by_design_is_no_alarm(name):
     assert fuzz(load(name), 1_500).check().effort.liveness_checks > 3
@@ -55,7 +64,7 @@ def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
 def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path):
     retry = '"""The question may be lost, or the answer."""'
     protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
-    found = fuzz(protocol, 1_500, properties=["answered"]).violation
+    found = fuzz(protocol, 4_000, properties=["answered"]).violation
     assert found.kind == "no_progress" and "no progress in" in found.why
 
 
@@ -71,6 +80,16 @@ def test_a_handler_may_refuse_an_invented_input(tmp_path):
     assert fuzz(protocol, 500).violation is None
 
 
+def test_a_bft_vote_client_may_get_several_results():
+    lines = ["ask c Compute x=3", "finish", "ask c Compute x=1", "finish"]
+    run = replay(load("bft_vote"), lines)
+    assert run.refused is None and run.verdicts["right"] == "holds"
+
+
+def test_the_workload_of_dynamo_needs_no_reader():
+    assert fuzz(load("dynamo"), 200, setup={"readers": 0}).violation is None
+
+
 def test_an_unknown_excuse_is_refused():
     with pytest.raises(ValueError, match="permanent crash"):
         load("paxos").property("decided").unless("rain")
@@ -78,7 +97,7 @@ def test_an_unknown_excuse_is_refused():
 
 def test_the_screen_fuzzes_from_a_partition_and_walks_the_counterexample():
     session = played(
-        "paxos", "ask p1 Propose value=A", "cut p1 | a1", setup={"bug": "decide_on_accept"}
+        "paxos", "ask p1 Propose value=A", "cut {p1} | {a1}", setup={"bug": "decide_on_accept"}
     )
     task = SearchTask(SessionSnapshot.of(session), "fuzz seed=1")
     report = Searcher().answer(task, lambda _: None).what

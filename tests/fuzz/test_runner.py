@@ -52,7 +52,8 @@ def test_the_core_reaches_the_same_world_without_leaving_the_model(name):
         world = runner.start
         for action in run.log:
             step = perform(world, action)
-            assert breaches(world, action, step) == []
+            left = {breach.assumption for breach in breaches(world, action, step)}
+            assert left <= ({"crash bound"} if fuzzer.limits.crashes > run.model.crashes else set())
             world = step.world
         assert runner.behaviour.split(world) == [run.body(pid) for pid in run.pids]
         assert Counter(world.network) == Counter(run.network)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.testing import Faults, load, replay, search, simulate
+from playground.testing import Faults, fuzz, load, replay, search, simulate
 
 PROTOCOL = load("echo.py", __file__)
 
@@ -21,6 +21,10 @@ def test_a_lost_answer_leaves_the_client_waiting() -> None:
 
 def test_no_run_with_two_faults_breaks_anything() -> None:
     search(PROTOCOL.module, faults=Faults(drops=1, duplicates=1, timers=2)).check()
+
+
+def test_fuzzing_finds_no_bug() -> None:
+    fuzz(PROTOCOL, steps=5_000).check()
 
 
 def test_an_answer_comes_however_unlucky_the_run() -> None:

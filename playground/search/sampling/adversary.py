@@ -118,7 +118,11 @@ class Adversary:
 
     def _cut_short(self, pid: Pid, action: Action) -> bool:
         effects = self.run.reaction(pid, action).effects
-        return effects > 0 and self.attempt(Crash(pid, self.random.randint(1, effects)))
+        if not effects:
+            return False
+        return self.attempt(
+            Crash(pid, self.random.choice((effects, self.random.randint(1, effects))))
+        )
 
     def choose(self, pid: Pid) -> None:
         """Decide the open choices of a node."""

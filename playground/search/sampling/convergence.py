@@ -11,12 +11,14 @@ from collections.abc import Iterator
 from random import Random
 from typing import NamedTuple
 
-from playground.core import Action, Ask, Deliver
+from playground.core import Action, Ask, Crash, Deliver, Drop
 from playground.protocol import Input, Pid, Property
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
+from playground.protocol.properties import Excuse
 from playground.protocol.replies import is_one_at_a_time
 from playground.search.sampling.adversary import Adversary
+from playground.search.sampling.checker import Check
 from playground.search.sampling.inputs import Request
 from playground.search.sampling.limits import Limits
 from playground.search.sampling.run import Run
@@ -60,12 +62,14 @@ def stall(run: Run, limits: Limits) -> Stall | None:
     asked = Counter(action for action in run.log if isinstance(action, Ask))
     adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
     adversary.ask_workload()
-    if not _expects_progress(adversary):
+    excuses = _excuses(run)
+    goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
+    if not (goals and _expects_progress(adversary)):
         return None
     faulty, rounds = tuple(run.log), []
     for report in _reports(run, limits):
         adversary.event(report)
-    missed = _settle(adversary)
+    missed = _settle(adversary, goals)
     adversary.serial = SERIAL
     for attempt in range(1 + RETRIES):
         mark = len(run.log)
@@ -74,10 +78,22 @@ def stall(run: Run, limits: Limits) -> Stall | None:
                 adversary.request(request)
         if new := tuple(action for action in run.log[mark:] if isinstance(action, Ask)):
             rounds.append(new)
-            missed = [goal for goal in _settle(adversary) if not attempt or goal in missed]
+            missed = [goal for goal in _settle(adversary, goals) if not attempt or goal in missed]
         if not missed:
             return None
     return Stall(missed[0], faulty, tuple(rounds))
+
+
+def _excuses(run: Run) -> set[Excuse]:
+    kinds = {type(action.input if isinstance(action, Ask) else action) for action in run.log}
+    happened: dict[Excuse, object] = {
+        "crash": Crash in kinds or run.runner.start.down,
+        "permanent crash": run.down,
+        "loss": Drop in kinds,
+        "suspicion": Accuse in kinds,
+        "traitor": run.corrupt,
+    }
+    return {excuse for excuse, found in happened.items() if found}
 
 
 def _tolerated(limits: Limits) -> frozenset[Pid]:
@@ -90,8 +106,15 @@ def _tolerated(limits: Limits) -> frozenset[Pid]:
 
 
 def _expects_progress(adversary: Adversary) -> bool:
-    """Nothing is owed if every node that could be given a request is faulty."""
+    """Nothing is owed if all clients are down, or if more nodes have crashed than may be down at
+    once: a node that is still recovering counts as failed, and the core cannot tell."""
     inputs, run = adversary.limits.plan.inputs, adversary.run
+    limits = adversary.limits
+    crashed = {
+        action.pid for action in run.log if isinstance(action, Crash)
+    } | limits.plan.start.down
+    if len((crashed | run.corrupt) & limits.counted) > run.model.crashes + limits.byzantine:
+        return False
     clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
     return not clients or not clients <= run.down
 
@@ -124,10 +147,10 @@ def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
         yield from (Ask(pid, report) for pid in up for report in reports if type(report) is kind)
 
 
-def _settle(adversary: Adversary) -> list[Property]:
+def _settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     """Run with messages faster than timers, and return the goals that never held."""
     run = adversary.run
-    missed, end, quiet = run.checker.goals, len(run.log) + STEPS + len(run.network), 0
+    missed, end, quiet = goals, len(run.log) + STEPS + len(run.network), 0
     while missed and len(run.log) < end and quiet < QUIET:
         before = run.bodies[:]
         _drain(adversary, min(end, len(run.log) + STEPS // 4))

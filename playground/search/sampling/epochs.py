@@ -24,7 +24,7 @@ def epoch(strategy: Strategy) -> None:
     previous = _recently_active(strategy.run)
     side = strategy.side = _quorum(strategy)
     if random.random() < strategy.crashes / 2:
-        adversary.crash(side)
+        adversary.crash(previous or side)
     if random.random() < 0.8:
         _elect(strategy, [pid for pid in side if pid not in previous])
     for _ in range(random.choice((0, 0, 1, 1, 1, 2))):

@@ -26,10 +26,11 @@ from playground.search.sampling.run import Run, Runner
 from playground.search.sampling.strategies import Strategy
 from playground.search.sampling.traitors import corruptions
 
-FIRST_BATCH, LATER_BATCHES = (3_000, 0.3), (30_000, 0.06)
+FIRST_BATCH, LATER_BATCHES = (3_000, 0.3), (30_000, 0.08)
 """The steps in a batch, and the share of them that goes to liveness checks."""
 
 PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
+    (Strategy.race, 1),
     (Strategy.scatter, 6),
     (Strategy.partition, 6),
     (Strategy.hold_kinds, 5),
@@ -43,7 +44,7 @@ INPUTS = 8
 LONGEST_RUN = 600
 """Steps after which a run starts no further phase."""
 
-RESUME = 0.6
+RESUME = 0.45
 """The share of runs that continue one from the corpus."""
 
 CHECK_COST = 10
@@ -142,7 +143,13 @@ class Fuzzer:
                     adversary.quota = INPUTS
                 else:
                     self._begin(adversary, liveness)
-                lengths = (0.4, 1, 2) if liveness else (1, 1.5) if resume else (1.5, 2, 3)
+                lengths = (
+                    (0, 0, 0.4, 1, 2)
+                    if liveness
+                    else (1, 1.5)
+                    if resume
+                    else (0, 0, 0, 0, 0, 1.5, 2, 3)
+                )
                 self._explore(adversary, corpus, random.choice(lengths))
                 if liveness:
                     before = runner.steps
@@ -179,11 +186,14 @@ class Fuzzer:
             adversary.ask_workload()
 
     def _explore(self, adversary: Adversary, corpus: Corpus, length: float) -> None:
+        """Continue a run for `length` short runs, or with a single race if that is 0."""
         run, random = adversary.run, adversary.random
         # Checks cost more than steps, and most violations persist.  Some runs check every state.
         run.stride = random.choice((1, 4, 16, 16, 64, 64, 64, 64))
         strategy, (phase, count) = Strategy(adversary), random.choice(PORTFOLIO)
-        for _ in range(round(count * length)):
+        if not length:
+            phase = Strategy.race
+        for _ in range(max(1, round(count * length))):
             if len(run.log) > LONGEST_RUN:
                 break
             phase(strategy)

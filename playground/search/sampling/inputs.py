@@ -59,7 +59,7 @@ class Inputs:
     def select(self, random: Random) -> list[Request]:
         """Choose the requests of one run.  Leaving kinds out lets the rest go deeper."""
         kinds: Collection[type[Input]] = ()
-        if random.random() < 0.4:
+        if random.random() < 0.5:
             every = dict.fromkeys(request.templates[0].kind for request in self.others)
-            kinds = [kind for kind in every if random.random() < 0.5]
+            kinds = [kind for kind in every if random.random() < 0.6]
         return [*self.repeats, *(r for r in self.others if r.templates[0].kind in kinds)]

@@ -12,15 +12,28 @@ from playground.core.world import moving
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
-from playground.protocol.roles import taker
+from playground.protocol.roles import stack, taker
 from playground.search.sampling.plan import Plan
 from playground.search.sampling.run import Run
+
+
+def _survives_reboots(plan: Plan) -> bool:
+    """Paxos with two acceptors tolerates no crash, but only its progress depends on that.  Stable
+    fields show that a protocol is meant to stay safe across a reboot."""
+    model = plan.start.rules.model
+    if model.byzantine or not model.recovery:
+        return False
+    goals = {p.name for p in plan.properties if p.kind == "eventually"}
+    if any("crash bound" in p.needs for p in plan.properties if p.name not in goals):
+        return False
+    return any(part.stable_fields for node in plan.start.nodes.values() for _, part in stack(node))
 
 
 class Limits:
     """The fault model of a plan.
 
     counted    the nodes whose faults count towards the model's bounds
+    crashes    how many of them may be down at once
     byzantine  how many of them may be traitors
     replays    a message that was delivered may arrive again at any later time
     takers     the nodes that accept each kind of oracle report
@@ -33,6 +46,7 @@ class Limits:
         self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
         self.counted = frozenset(counted(start)).intersection(self.processes)
         self.byzantine = bearable(start)
+        self.crashes = self.model.crashes or int(_survives_reboots(plan))
         model, rules = self.model, start.rules
         noticed = model.fifo or model.capacity or model.makes("synchrony") or moving(rules.observed)
         self.replays = "duplicating" in model.links and not (noticed or rules.memory)
@@ -76,7 +90,7 @@ class Limits:
         down = len((run.down | {pid}) & self.counted - run.corrupt)
         spare = max(0, self.byzantine - len(run.corrupt & self.counted))
         survivors = len(self.processes) - len(run.down) - 1
-        return down <= self.model.crashes + spare and (survivors > 0 or self.model.recovery)
+        return down <= self.crashes + spare and (survivors > 0 or self.model.recovery)
 
     def _may_ask(self, run: Run, pid: Pid, asked: Input) -> bool:
         if any(

@@ -6,7 +6,9 @@ kind of fault seldom gets far enough to break anything.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from playground.core import Envelope
 from playground.protocol import Pid
@@ -19,7 +21,7 @@ BURST = 80
 
 
 class Strategy:
-    """The parameters of one run, and three ways to continue it.
+    """The parameters of one run, and ways to continue it.
 
     side        the nodes that the current partition leaves connected
     lies        forgeries before each delivery, on average
@@ -58,6 +60,35 @@ class Strategy:
             adversary.drift: choice((0, 0.5)) if self.run.model.drift else 0,
         }
         self._moves, self._weights = list(weights), list(weights.values())
+
+    def race(self) -> None:
+        """Start a few things at once, deliver in any order, and crash a node that has just acted.
+        Such runs are short and repeat the same states, so most of their steps are cached."""
+        adversary, random, run = self.adversary, self.random, self.run
+        side = self.side = run.pids
+        starts: list[Move] = [partial(adversary.ask, candidates=1)] * random.choice((1, 3, 9))
+        starts += [adversary.suspect] * random.choice(
+            (0, 1, 6) if run.model.timing == "async" else (2, 9)
+        )
+        starts += [adversary.oracle] * (3 if adversary.limits.takers else 0)
+        left, crashes = random.choice((2, 3, 4, 6, 8)), random.choice((0, 1, 1, 2))
+        left *= 1 if run.model.timing == "async" else 2
+        slow: dict[tuple[Pid, Pid], float] = defaultdict(lambda: random.choice((1, 1, 0.05)))
+        for _ in range(random.choice((5, 8, 12)) * len(side)):
+            unlucky = crashes > 0 and random.random() < 0.15
+            crashes -= unlucky
+            adversary.rates = adversary.rates._replace(crash_point=unlucky)
+            self.lie()
+            ready = [e for e in run.network if e.dst not in run.down]
+            speeds = [slow[e.src, e.dst] for e in ready]
+            if left and random.random() * (sum(speeds) + self.calm) < self.calm:
+                left -= 1
+                random.choice(starts)(side)
+            elif ready:
+                adversary.deliver(random.choices(ready, speeds)[0])
+            if run.down and random.random() < 0.2:
+                adversary.recover(random.choice(sorted(run.down)))
+        adversary.fresh.clear()
 
     def scatter(self) -> None:
         """Interleave single deliveries and faults, without any partition."""

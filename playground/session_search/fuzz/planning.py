@@ -91,7 +91,7 @@ def _stays_reached(goal: Property) -> Property:
 def faults(limits: Limits) -> list[str]:
     """Name the kinds of fault that runs may have."""
     model = limits.model
-    crashes = model.crashes or limits.byzantine or len(limits.counted) < len(limits.processes)
+    crashes = limits.crashes or limits.byzantine or len(limits.counted) < len(limits.processes)
     kinds = {
         "delays": model.timing != "rounds",
         "reordering": not model.fifo,
