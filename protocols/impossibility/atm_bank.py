@@ -216,6 +216,9 @@ def paid(system: System) -> Verdict:
     return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
 
 
+paid = paid.unless("crash")  # between the note and the drawer
+
+
 @picture(sees=[payments])
 def withdrawals(system: System) -> Table:
     """What was debited for each withdrawal, and how much cash came out."""
