@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from operator import attrgetter, itemgetter
 from typing import Any, ClassVar, Generic, TypeVar, overload
 
+from playground.protocol.aliases import keyword_alias
 from playground.protocol.channels import said
 from playground.protocol.events import (
     Crashed,
@@ -51,6 +52,8 @@ class NodeStep(Record):
 Happening = NodeStep
 """The name of NodeStep in version 0.1."""
 
+_accepts_happening = keyword_alias("happening", "node_step")
+
 
 @dataclass(frozen=True)
 class Observation(Generic[F]):
@@ -61,10 +64,12 @@ class Observation(Generic[F]):
     none: ClassVar[Any] = frozenset()
     """What has been seen when nothing has happened."""
 
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         """The facts that one reaction adds."""
         raise NotImplementedError
 
+    @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
         """The facts seen after one more reaction."""
         new = self.see(node_step)
@@ -111,12 +116,14 @@ class Trace(_Between[F]):
 
     none: ClassVar[Any] = ()
 
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         heard = [*self.asked(node_step), *self.told(node_step)]
         if self.of and type(node_step.event) is Crashed:
             heard.append(node_step.event)
         return [(node_step.pid, e) for e in heard if self.fits(e)]
 
+    @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
         new = self.see(node_step)
         return self.longer(facts, new) if new else facts
@@ -135,6 +142,7 @@ class _Traces(Trace[F]):
 class _Inputs(_Between[F]):
     inner: bool = True
 
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         asked = self.asked(node_step)
         if self.inner and not self.of:
@@ -146,6 +154,7 @@ class _Inputs(_Between[F]):
 class _Outputs(_Between[F]):
     inner: bool = True
 
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         told = self.told(node_step)
         if self.inner and not self.of:
@@ -154,6 +163,7 @@ class _Outputs(_Between[F]):
 
 
 class _Sent(Observation[F]):
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         sends: list[Any] = [said(e) for e in node_step.effects]
         return [(node_step.pid, m) for m in sends if isinstance(m, self.kind)]
@@ -163,6 +173,7 @@ class _Sent(Observation[F]):
 class _Ever(Observation[F]):
     fields: tuple[str, ...]
 
+    @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
         look: Any = attrgetter(*self.fields)
         return [
@@ -175,6 +186,7 @@ class _Ever(Observation[F]):
 class InFlight(Observation[F]):
     """Messages on their way.  They are in the network, so there is nothing to remember."""
 
+    @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
         return facts
 

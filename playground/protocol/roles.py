@@ -8,6 +8,7 @@ from dataclasses import MISSING, dataclass, field, fields
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar, dataclass_transform, overload
 from warnings import warn
 
+from playground.protocol.aliases import keyword_alias
 from playground.protocol.crypto import Signed, Tagged
 from playground.protocol.events import (
     CancelTimer,
@@ -479,6 +480,7 @@ def with_layer(node: R, place: Path, layer: Role) -> R:
     return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
 
 
+@keyword_alias("values", "write")
 def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
     """A copy of `node` with this on its disk; `after` is the node after the step, with the layers
     that were made in it.  In a mapping, the fields of layers have dotted names."""

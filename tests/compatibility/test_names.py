@@ -56,6 +56,15 @@ def test_request_takes_keywords():
 
 def test_written_takes_dotted_names():
     assert roles.written(Upper("p1", Lower("p1")), {"lower.term": 2}).lower.term == 2
+    assert roles.written(node=Lower("p1"), values={"term": 2}).term == 2
+
+
+@pytest.mark.parametrize("keyword", ["happening", "node_step"])
+@pytest.mark.parametrize("observation", [observations.inputs(Begin), observations.Trace(Begin)])
+def test_observations_take_either_keyword(observation, keyword):
+    step = {keyword: observations.Happening("p1", Begin(), Lower("p1"), Lower("p1"), ())}
+    assert [*observation.see(**step)] == [("p1", Begin())]
+    assert [*observation.grow(observation.none, **step)] == [("p1", Begin())]
 
 
 def test_paxos_roles_need_no_timeout():
