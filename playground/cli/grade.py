@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import sys
 from contextlib import suppress
@@ -60,6 +61,8 @@ def command(
 
     if as_json and as_csv:
         raise BadInput("--json and --csv exclude each other; choose one")
+    if math.isnan(time):
+        raise BadInput("--time should be a number of seconds, not nan")
     if not (file or challenge):
         raise BadInput("missing argument 'FILE...'; try playground grade --help")
     submissions, skipped = collect(file or [], ignore=_is_output)
@@ -69,17 +72,20 @@ def command(
         error(found[0].why, 2)
         if not as_json:
             return 2
+    warnings = [] if challenge else grader.warnings(found)
+    if skipped:
+        others = quantity(len(skipped), "other file")
+        warnings.append(f"skipped {others} beside solutions, such as {skipped[0]}")
     solved = all(row.solved for row in found)
     if as_json:
         results = [row._asdict() | {"student": student(row.file)} for row in found]
-        emit({"verdict": "pass" if solved else "fail", "results": results})
+        emit({"verdict": "pass" if solved else "fail", "results": results, "warnings": warnings})
     elif as_csv:
         sys.stdout.buffer.write(rows.as_csv(found))
     else:
         table(("file", "challenge", "verdict", "moves", "par", ""), map(_cells, found))
-    if skipped:
-        others = quantity(len(skipped), "other file")
-        error(f"skipped {others} beside solutions, such as {skipped[0]}", 0)
+    for warning in warnings:
+        error(f"warning: {warning}", 0)
     return 2 if unreadable else int(not solved)
 
 

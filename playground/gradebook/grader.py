@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections import Counter
 from collections.abc import Sequence
 from contextlib import closing
 from functools import partial
@@ -15,6 +16,7 @@ from playground.gradebook.rows import Row
 from playground.gradebook.submissions import Submission
 from playground.gradebook.worker import UNLIMITED, Limits, Worker
 from playground.text.encodings import text_or_nothing
+from playground.text.english import quantity
 from playground.text.errors import BadInput, shortened
 
 PROOF_FACTOR = 3
@@ -40,6 +42,18 @@ def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> 
         return [grader.judge(each, chosen) for each in submissions]
 
 
+def warnings(rows: Sequence[Row]) -> list[str]:
+    """Name the arguments that judged solutions: a shell pattern may have matched a student's."""
+    given = {row.file for row in rows if row.kind == "challenge"} - scenarios.installed().keys()
+    judged = Counter(row.judged_by for row in rows if row.kind == "solution")
+    return [
+        f"{name} set the goal for {quantity(count, 'solution')}; "
+        "if a student may have edited it, pass your own copy with --challenge"
+        for name, count in judged.items()
+        if name in given
+    ]
+
+
 class _Grader:
     def __init__(self, worker: Worker, limits: Limits) -> None:
         self._worker = worker
@@ -49,7 +63,7 @@ class _Grader:
 
     def by_named_challenges(self, submissions: Sequence[Submission]) -> list[Row]:
         """Prove the challenges among the arguments first: any solution may name them."""
-        proofs = {each: self._as_challenge(each) for each in submissions if each.explicit}
+        proofs = {each: self._as_challenge(each) for each in submissions if each.may_be_challenge}
         return [proofs.get(each) or self.judge(each, None) for each in submissions]
 
     def _as_challenge(self, submission: Submission) -> Row | None:

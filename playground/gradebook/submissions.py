@@ -5,6 +5,7 @@ from __future__ import annotations
 import glob
 import os
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
@@ -23,16 +24,22 @@ CLUTTER = re.compile(
 STUDENT = (
     re.compile(r"(.+)_\d+_assignsubmission_"),  # Moodle
     re.compile(rf".*_([^_]+){_ATTEMPT}"),  # Blackboard
-    re.compile(r"\d+-\d+ - (.+?) ?- "),  # Brightspace
-    re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_\d{3,}_"),  # Canvas
+    re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
 )
+CANVAS = re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_(?!20\d\d_)(?=\d{3,}_)")
+"""Course names such as cs_451_2026_fall look alike, so folders and years are excluded."""
 
 
 class Submission(NamedTuple):
-    """A file to grade. Only one that an argument names directly (`explicit`) may be a challenge."""
+    """A file to grade; it is `explicit` if an argument names it directly."""
 
     file: str
     explicit: bool
+
+    @property
+    def may_be_challenge(self) -> bool:
+        """A shell expands patterns into arguments, so rule out students' paths, too."""
+        return self.explicit and not student(self.file)
 
 
 def collect(
@@ -61,8 +68,13 @@ def collect(
 
 def student(file: str) -> str:
     """Return the student's name that a learning platform put into a path, or ""."""
-    matches = (pattern.match(part) for part in Path(file).parts for pattern in STUDENT)
-    return next((match[1] for match in matches if match), "")
+    label = _label(Path(file))
+    return label[1] if label else ""
+
+
+def _label(file: Path) -> re.Match[str] | None:
+    matches = (pattern.match(part) for part in file.parts for pattern in STUDENT)
+    return next(filter(None, matches), None) or CANVAS.match(file.name)
 
 
 def _matches(argument: str) -> list[Path] | None:
@@ -79,13 +91,22 @@ def _matches(argument: str) -> list[Path] | None:
 
 
 def _handed_in(entry: Path, skipped: list[Path]) -> list[Path]:
-    """Return the TOML files of a student's folder. Without one, return whatever was handed in, so
-    that nobody is missing from the gradebook."""
+    """Return the files at or below `entry`, except for attachments to a TOML file.
+
+    A folder may hold one student's files or those of a whole class. In doubt a file is kept, so
+    that nobody is missing from the gradebook.
+    """
     files = sorted(_below(entry)) or [entry]
-    if not any(map(_is_toml, files)):
-        return files
-    skipped += [file for file in files if not _is_toml(file)]
-    return [file for file in files if _is_toml(file)]
+    solutions = Counter(_owner(file) for file in files if _is_toml(file))
+    attachments = {file for file in files if not _is_toml(file) and solutions[_owner(file)] == 1}
+    skipped += sorted(attachments)
+    return [file for file in files if file not in attachments]
+
+
+def _owner(file: Path) -> str | Path:
+    """Return the platform's label with its ID, since names are not unique, or else the folder."""
+    label = _label(file)
+    return label[0] if label else file.parent
 
 
 def _is_toml(path: Path) -> bool:
@@ -97,7 +118,7 @@ def _below(top: Path) -> Iterator[Path]:
     while pending:
         path = pending.pop()
         entries = None if os.path.islink(path) else _entries(path)  # noqa: PTH114 - never raises
-        if entries is None:
+        if entries is None or (not entries and _label(Path(path.name))):  # an empty submission
             yield path
         else:
             pending += entries

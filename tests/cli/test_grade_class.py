@@ -12,6 +12,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
 from playground.gradebook.rows import Row, as_csv
+from playground.gradebook.submissions import collect, student
 from playground.gradebook.worker import Limits, Worker
 from playground.text.errors import BadInput
 from tests.cli.test_grade import BEGIN, WIN, solution
@@ -53,6 +54,52 @@ def test_a_challenge_among_the_arguments_judges_the_solutions_that_name_it(cli):
     assert found["in/s.toml"]["solved"] and found["in/s.toml"]["judged_by"] == "task.toml"
     ambiguous = rows(cli, "in/task.toml", "task.toml", "in/s.toml")["in/s.toml"]
     assert ambiguous["why"].startswith("different challenges are called task.toml")
+
+
+def test_a_challenge_matched_by_the_shell_never_judges_silently(cli):
+    moodle = "Student_1_assignsubmission_file"
+    files = {
+        "in/one_forged_yes.toml": TASK.replace("forgeries=1", "forgeries=2"),
+        "in/installed.toml": solution(*BEGIN, "forge Reply p2>p1 time=1", *WIN),
+        "in/own.toml": GOOD.replace("task.toml", "one_forged_yes.toml"),
+        f"{moodle}/task.toml": TASK,
+        f"{moodle}/s.toml": GOOD,
+    }
+    write(files)
+    ran = cli("grade", "--json", *files)
+    _, installed, _, *handed_in = ran.json["results"]
+    assert "the limit is 1" in installed["why"]
+    assert all(not row["solved"] and "--challenge" in row["why"] for row in handed_in)
+    [warning] = ran.json["warnings"]
+    assert warning.startswith("in/one_forged_yes.toml set the goal for 1 solution")
+    assert warning in ran.err
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ["a_111_222_s.toml", "a_112_223_s.pdf"],
+        ["a_1_assignsubmission_file/s.toml", "a_2_assignsubmission_file/s.pdf"],
+        ["a/s.toml", "b/s.pdf"],
+        ["a.toml", "b.toml", "c.txt"],
+    ],
+)
+def test_nobody_is_missing_from_a_nested_download(names):
+    write({f"in/lab/{name}": "?" for name in names})
+    empty = "z_3_assignsubmission_file"
+    Path("in/lab", empty).mkdir()
+    found, _ = collect(["in"], ignore=lambda _: False)
+    assert [Path(each.file) for each in found] == [Path("in/lab", n) for n in [*names, empty]]
+
+
+@pytest.mark.parametrize("course", ["cs_451_2026_fall", "2026-27 - Systems - Lab 1"])
+def test_a_course_folder_is_not_a_student(course):
+    assert student(f"{course}/student1_111_222_s.toml") == "student1"
+    assert student(f"{course}/task.toml") == student(f"{course}.toml") == ""
+
+
+def test_the_time_limit_must_be_a_number(cli):
+    assert "not nan" in cli("grade", "task.toml", "--time", "nan").err
 
 
 def test_only_the_challenge_option_runs_python(cli):
