@@ -218,4 +218,4 @@ def command(
         return
     if not force:
         protect(output, lambda old: old == written or is_export(old), "an earlier export")
-    write_text(written, output)
+    write_text(written, output, in_place=True)

@@ -6,11 +6,11 @@ import re
 
 _BEGINNINGS = {
     "svg": r'<svg .* role="img">\n  <title>.*\n  <style>',
-    "text": r"(.+\n)? {5,}\S.*\n( +1 .*[│●├┤─]|\n|$)",
+    "text": r"(.+\n)? {5,}\S.*\n( .*[\u2500-\u25ff]|\n|$)",
     "mermaid": r'---\ntitle: ".*\n---\nsequenceDiagram\n',
     "cast": r'\{"version": 2, "width": \d+, "height": \d+, "title"',
     "json": r'\{\s*"(scenario|script)": "[^"]*",\s*"(protocol|verdict)"',
-    "itf": r'\{\n "#meta": \{"format": "ITF", "description"',
+    "itf": r'\{\n "#meta": \{\s*"format": "ITF",\s*"description"',
     "tla": r"---- MODULE .*\nEXTENDS .*\n\nTrace == ",
     "shiviz": r"\(\?<host>",
     "jepsen": r"(; each value .*\n)?\{:index 0, :process \d+, :type :invoke, :f :\w+, :value ",

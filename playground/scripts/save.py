@@ -37,13 +37,14 @@ _DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE
 
 
 def file_of(name: str) -> Path:
-    """The file that a scenario is saved as under this name.  Raises BadInput if that is none."""
+    """Return the path for a typed name, which may be in quotes. Raises BadInput."""
+    name = re.sub(r"""^(["'])(.*)\1$""", r"\2", name.strip())
     try:
-        path = Path(name.strip()).expanduser()
+        path = Path(name).expanduser()
     except RuntimeError:
-        raise BadInput(f"unknown home folder in {name.strip()}") from None
+        raise BadInput(f"unknown home folder in {name}") from None
     if path.name in ("", "..") or "\0" in name or (os.name == "nt" and _DEVICE.match(path.name)):
-        raise BadInput(f"{name.strip() or 'nothing'} is not a valid file name")
+        raise BadInput(f"{name or 'nothing'} is not a valid file name")
     return path if path.suffix.lower() == ".toml" else path.with_name(f"{path.name}.toml")
 
 

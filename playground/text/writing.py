@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
+import re
 import shutil
 from collections.abc import Callable
 from contextlib import suppress
@@ -13,10 +14,17 @@ from playground.text.encodings import text_or_nothing
 from playground.text.errors import BadInput
 
 
+def _descriptor(path: Path) -> int | None:
+    """Return the open file descriptor that a name such as /dev/stdout stands for."""
+    if numbered := re.fullmatch(r"/(?:dev|proc/self)/fd/([0-9]{1,9})", str(path)):
+        return int(numbered[1])
+    return {"/dev/stdout": 1, "/dev/stderr": 2}.get(str(path))
+
+
 def has_content(path: Path) -> bool:
     """Check whether writing to this path would replace something."""
     try:
-        return path.is_file() and path.stat().st_size > 0
+        return _descriptor(path) is None and path.is_file() and path.stat().st_size > 0
     except OSError:  # writing will report it
         return False
 
@@ -27,14 +35,18 @@ def protect(path: Path, is_own: Callable[[str], object], what: str) -> None:
         raise BadInput(f"{path} exists and is not {what}; choose another name, or pass --force")
 
 
-def write_text(content: str, path: Path) -> None:
+def write_text(content: str, path: Path, in_place: bool = False) -> None:
     """Write a file completely or not at all, keeping its permissions and symbolic links to it.
 
-    Raises BadInput.
+    `in_place` gives up atomicity, but keeps hard links and open handles, and works in a read-only
+    folder. Raises BadInput.
     """
     data = content.encode("utf-8", "backslashreplace")
     try:
-        if path.exists() and not has_content(path):  # may be a device, a pipe or an open file
+        if (descriptor := _descriptor(path)) is not None:  # reopening would truncate a log
+            with os.fdopen(descriptor, "wb", closefd=False) as stream:
+                stream.write(data)
+        elif in_place or (path.exists() and not has_content(path)):  # may be a device or a pipe
             path.write_bytes(data)
         else:
             _replace(data, Path(os.path.realpath(path)))

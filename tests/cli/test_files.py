@@ -6,6 +6,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.cli.export import FORMATS
+from playground.scripts.save import file_of
 from playground.text.writing import write_text
 
 SEARCH = ["search", "paxos", "--set", "bug=decide_on_accept", "--timers", "0"]
@@ -40,6 +41,39 @@ def test_an_export_replaces_only_exports(cli):
     for kind in [*FORMATS, "svg"]:
         assert cli("export", name, "--to", kind, "-o", "out").status == 0, kind
     assert cli("export", name, "--to", "svg", "-o", name, "--force").status == 0
+
+
+def test_an_export_replaces_a_diagram_that_begins_with_a_partition(cli):
+    name = scenario('step=[{do=["cut {p1} | {p2}"]}]', "ricart_agrawala")
+    for kind in ("text", "svg"):
+        assert cli("export", name, "--to", kind, "-o", "out").status == 0
+
+
+def test_an_export_to_a_redirected_stream_keeps_its_other_output(cli):
+    with Path("log").open("wb", buffering=0) as log:
+        log.write(b"before\n")
+        ran = cli("export", scenario(WRITE), "--to", "svg", "-o", f"/dev/fd/{log.fileno()}")
+        log.write(b"after\n")
+    assert ran.status == 0
+    assert Path("log").read_text() == f"before\n{cli('export', 's.toml', '--to', 'svg').out}after\n"
+
+
+def test_an_open_temporary_file_receives_each_export(cli):
+    with Path("out").open("w+", encoding="utf-8") as file:
+        for kind, beginning in (("svg", "<svg"), ("json", "{")):
+            cli("export", scenario(WRITE), "--to", kind, "-o", "out")
+            file.seek(0)
+            assert file.read().startswith(beginning)
+
+
+def test_an_export_replaces_a_trace_of_version_0_1(cli):
+    Path("out").write_text('{\n "#meta": {\n  "format": "ITF",\n  "description": "t"\n }\n}')
+    assert cli("export", scenario(WRITE), "--to", "itf", "-o", "out").status == 0
+
+
+@pytest.mark.parametrize("typed", ["my run", '"my run"', " 'my run.toml' "])
+def test_quotes_are_not_part_of_a_saved_name(typed):
+    assert file_of(typed) == Path("my run.toml")
 
 
 def test_writing_keeps_links_and_permissions():
