@@ -23,7 +23,7 @@ PATH = HERE / "forged.svg"
 LIMIT = 100_000
 """Bytes: it is the first thing that a reader loads."""
 
-COLUMNS, ROWS = 120, 36
+COLUMNS, ROWS = 120, 40
 WIDTH, HEIGHT = 8.4, 17
 """Of a character."""
 

@@ -15,9 +15,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
-from playground.catalog import comparisons, scenario, scenarios
+from playground.catalog import catalog, comparisons, scenario, scenarios
 from playground.scripts.journal import Journal
 from playground.scripts.playback import Playback
+from playground.session.session import Session
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
@@ -33,7 +34,7 @@ FONT = "ui-monospace, 'Cascadia Mono', Menlo, Consolas, 'DejaVu Sans Mono', mono
 class Picture(NamedTuple):
     """`keys` are pressed one after the other; one that begins with ":" is a line that is typed.
 
-    `scenario` may be a comparison, too.  `shows` is what the text around the picture says of it.
+    `scenario` may be a comparison or protocol.  `shows` is what the text around the picture says of it.
     """
 
     name: str
@@ -53,12 +54,22 @@ DUEL = ("space",) * 5
 
 PICTURES = (
     Picture(
+        "cluster",
+        "replication/raft",
+        SIZE,
+        (":ask p1 Submit command=A", ":run live 14", ":cut {p1} | {p2,p3}",
+         ":ask p1 Submit command=X", ":run live 12",
+         ":ask p2 Submit command=Y", ":run live 5", "space"),
+        ("p1 LEADER · term 1", "LEADER · term 2", "pending: only at p1 (cut off)",
+         "committed in slot 4"),
+    ),
+    Picture(
         "duel",
         "consensus/px_duel",
         SIZE,
         DUEL,
         ("Dueling leaders", "in flight", "what m7 would do", "narration · 4 of 11", "space-time",
-         "p1 > a1", "sends AcceptRefused (1,p1) (1,p2) to p1", "chosen open", "agreement"),
+         "p1 > a1", "refuses: sends AcceptRefused", "chosen open", "agreement"),
     ),
     Picture(
         "broken",
@@ -75,7 +86,7 @@ PICTURES = (
         SIZE,
         ("space",) * 7,
         ("The treacherous commander", "byzantine 1/1, n=4 > 3f", "c commander ☠ corrupt",
-         "l3 > l1", "Order (c,l3) RETREAT", "~ m4", "edit m3 value=RETREAT"),
+         "l3 > l1", "Order RETREAT · via c>l3", "~ m4", "edit m3 value=RETREAT"),
     ),
     Picture(
         "cap",
@@ -103,13 +114,14 @@ async def take(picture: Picture) -> str:
 
 @contextmanager
 def opened(name: str, folder: Path) -> Iterator[Playground]:
-    """The app with this scenario or comparison; its journal goes into the folder."""
+    """The app with this scenario, comparison or protocol; its journal goes into the folder."""
     if comparisons.exists(name):
         yield Playground(lanes=SideBySide(comparisons.find(name)))
         return
-    playback = Playback(scenario.load(scenarios.find(name)))
-    journal = Journal.begin(playback.session, playback, folder)
-    yield Playground(game=OpenSession(playback.session, playback, journal))
+    playback = Playback(scenario.load(scenarios.find(name))) if scenarios.exists(name) else None
+    session = playback.session if playback else Session(catalog.load(name))
+    journal = Journal.begin(session, playback, folder)
+    yield Playground(game=OpenSession(session, playback, journal))
     journal.close()
 
 
