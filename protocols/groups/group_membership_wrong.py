@@ -1,7 +1,7 @@
 """Group membership gone wrong."""
 
 from playground.protocol import Pid, breaks, upon
-from playground.protocol.groups import Vid
+from playground.protocol.groups import Installed, Vid
 from protocols.groups.group_membership import Attempt, Member, Pack, Plan, Propose
 
 
@@ -28,3 +28,12 @@ class ForgetsAccepted(Member):
         if vid == self.vid + 1 and n > self.promised:
             self.promised = n
             self.send(Pack(vid, n, None, None), to=src)
+
+
+@breaks("self_inclusion", search="--set n=3 --ask 'p1 Accuse who=p3' --timers 0")
+class IgnoresExclusion(Member):
+    """A process installs the next view without checking that it is still a member."""
+
+    def finish(self, plan: Plan) -> None:
+        if self.pid not in plan[0]:
+            self.output(Installed(self.vid + 1, plan[0]))

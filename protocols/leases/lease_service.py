@@ -298,9 +298,9 @@ def epochs_grow(before: System, after: System) -> Verdict:
 
 @eventually("LS.L1", sees=[acquisitions], lasting=False)
 def served(system: System) -> Verdict:
-    """Everybody who wants the lease has had it."""
+    """No request for the lease is open, except for automatic renewals."""
     had = {pid for pid, _ in system.seen(acquisitions)}
-    return all(holder.pid in had for holder in system.up(Holder) if holder.wanted)
+    return all(h.renew and h.pid in had for h in system.up(Holder) if h.wanted)
 
 
 def belief(node: Role, event: Event | None) -> tuple[str, Instant | None]:

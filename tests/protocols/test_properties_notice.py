@@ -1,10 +1,15 @@
 """Properties fail when a promise is broken, and documented limits are not reported as bugs."""
 
+import tomllib
+from pathlib import Path
+
 import pytest
 
 from playground.catalog.catalog import load
 from playground.session.verdicts import bugs, promised
 from tests.helpers import played
+
+RUNS = tomllib.loads(Path(__file__).with_name("failing_runs.toml").read_text("utf-8"))["run"]
 
 LOST = "ask p1 Broadcast m=a; drop *"
 WITHDRAW = "ask atm Withdraw amount=300"
@@ -69,3 +74,9 @@ def test_a_goal_that_the_page_excludes_is_not_promised(protocol, goal, script):
     run = played(protocol, *script.split("; "), "finish")
     assert (run.verdicts()[goal], run.outside()) == ("blocked", [])
     assert not promised(run.world.rules.model, load(protocol).property(goal))
+
+
+@pytest.mark.parametrize("run", RUNS, ids=lambda run: "-".join([run["protocol"], *run["verdicts"]]))
+def test_a_property_fails_in_a_run_that_breaks_it(run):
+    verdicts = played(run["protocol"], *run["do"]).verdicts()
+    assert {name: verdicts[name] for name in run["verdicts"]} == run["verdicts"]
