@@ -124,11 +124,12 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[Request
 
     A client that waits for an answer keeps waiting, as a new request would abandon the old one.
     The last attempt adds inputs without arguments, which often stand for a user's timeout.
+    After a fault it also asks the clients' peers, which may have to catch up by asking.
     """
     run, inputs = adversary.run, adversary.limits.plan.inputs
     requests = [r for r in inputs.repeats if r.pid not in run.down]
     clients = {ask.pid for ask in inputs.workload}
-    if clients and clients.isdisjoint(run.down):
+    if clients and clients.isdisjoint(run.down) and not (last and _excuses(run)):
         requests = [r for r in requests if r.pid in clients]
     if not stuck:
         return requests[:1]
