@@ -13,15 +13,13 @@ from playground.values import text
 
 T = TypeVar("T")
 
-MAX_LINES = 2_000_000
+MAX_LINES = 1_000_000
 """Lines of protocol code that one call may execute.  Unlike a timeout, a count is reproducible."""
 
-FEW_LINES = 10_000
-"""The same for a handler whose input holds a large number.  Each pass of a loop up to that number
-may copy a growing log, which exhausts the memory long before MAX_LINES."""
-
-LINES_PER_CHARACTER = 20
-"""Added to FEW_LINES for the printed size of the input, so that long logs can still be scanned."""
+FRAME_LINES = 500
+"""Lines in a single function call, if a handler's input holds a large number.  Each pass of a loop
+up to that number may copy a growing log, which exhausts the memory long before MAX_LINES.  The
+printed size of the input is added, so that long logs can still be scanned."""
 
 _LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
 
@@ -48,22 +46,35 @@ def bounded(run: Callable[[], T], inputs: object = None) -> T:
 
 
 def _counted(run: Callable[[], T], inputs: object) -> T:
-    lines, limit = 0, MAX_LINES
+    total, frame_limit = 0, 0
 
-    def count(_frame: FrameType, _event: str, _arg: Any) -> Any:
-        nonlocal lines, limit
-        lines += 1
-        if lines == FEW_LINES and _LARGE_NUMBER.search(printed := repr(inputs)):
-            limit = FEW_LINES + LINES_PER_CHARACTER * len(printed)
-        if lines > limit:
-            raise Overrun("it would take too long")
-        return count
+    def enter(frame: FrameType, _event: str, _arg: Any) -> Any:
+        if not _is_protocol_code(frame):
+            return None
+        lines = 0
 
-    sys.settrace(lambda frame, _event, _arg: count if _is_protocol_code(frame) else None)
+        def count(counted: FrameType, _event: str, _arg: Any) -> Any:
+            nonlocal total, lines, frame_limit
+            total, lines = total + 1, lines + 1
+            if lines > FRAME_LINES and not frame_limit:  # printing is slow, and rarely needed
+                frame_limit = _frame_limit(repr(inputs))
+            if total > MAX_LINES or lines > frame_limit > 0:
+                raise Overrun("it would take too long")
+            return counted.f_trace
+
+        return frame.f_trace or count  # a generator keeps its count when it resumes
+
+    sys.settrace(enter)
     try:
         return run()
     finally:
         sys.settrace(None)
+
+
+def _frame_limit(printed: str) -> int:
+    # A number below the size of the input, such as the length of a long log, explains no overrun.
+    large = any(float(number) > len(printed) for number in _LARGE_NUMBER.findall(printed))
+    return FRAME_LINES + len(printed) if large else MAX_LINES
 
 
 def _is_protocol_code(frame: FrameType) -> bool:

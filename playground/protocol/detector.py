@@ -122,7 +122,7 @@ def accuracy(before: System, after: System) -> Verdict:
             if who in up and restarts[who] <= new.known(who):
                 return Clash(f"{new.pid} suspects {who}, which is up")
         for who in new.last:
-            if new.known(who) > restarts[who]:
+            if new.known(who) > restarts.get(who, 0):
                 return Clash(f"{new.pid} takes {who} for restarted, which it is not")
     return True
 

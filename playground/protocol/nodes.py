@@ -40,6 +40,12 @@ Ask = tuple[Pid, Input, *tuple[Input, ...]]
 answered."""
 
 
+def for_existing(nodes: Nodes, asks: Sequence[Ask]) -> list[Ask]:
+    """The part of a workload whose nodes are in this set-up."""
+    present = {node.pid for node in nodes}
+    return [ask for ask in asks if ask[0] in present]
+
+
 def majority(members: Sequence[object]) -> int:
     """How many of `members` are more than half of them."""
     return len(members) // 2 + 1

@@ -12,6 +12,7 @@ from playground.core import Corrupt, Envelope, Fire, Forge, Heal, SetClock, Worl
 from playground.core import Cut as CutLinks
 from playground.core.network import Link
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
+from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
 from playground.protocol.roles import layer_at, place_of
 from playground.search.liveness.perfect_detector import beliefs
@@ -136,7 +137,11 @@ class Resolver:
     def ask(self, command: c.AskCommand) -> AskNode:
         pid = self.node(command.pid)
         then = (self.build(Input, name, fields) for name, fields in command.then)
-        return AskNode(pid, self.build(Input, command.input, command.fields), tuple(then))
+        ask = AskNode(pid, self.build(Input, command.input, command.fields), tuple(then))
+        for asked in (ask.input, *ask.then):
+            if isinstance(asked, Oracle) and asked.who:  # a wrong name would fail much later
+                self.node(asked.who)
+        return ask
 
     def oracle(self, state: State, command: c.OracleCommand) -> list[AskNode]:
         """What the processes that are meant are to believe: one, or all that are up."""

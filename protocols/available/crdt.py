@@ -421,7 +421,9 @@ def as_meant(system: System) -> Verdict:
 
 
 def said(value: Any) -> str:
-    return f"{{{', '.join(sorted(value))}}}" if isinstance(value, frozenset) else str(value)
+    return (
+        f"{{{', '.join(sorted(map(str, value)))}}}" if isinstance(value, frozenset) else str(value)
+    )
 
 
 @eventually("CT.L1", lasting=False)

@@ -29,6 +29,7 @@ Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2
 from collections.abc import Iterable
 
 from dataclasses import replace
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Digest, Map, Message, Model, Nodes, Pid, Record, Role
 from playground.protocol import System, Timer, Verdict, always, digest, eventually, ever, pids
 from playground.protocol import registers, showpiece, stable, upon
@@ -417,8 +418,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    asks: list[Ask] = [("w1", Put("A", "x")), ("r1", Get("x"))]
-    return [ask for ask in asks if any(node.pid == ask[0] for node in nodes)]
+    return for_existing(nodes, [("w1", Put("A", "x")), ("r1", Get("x"))])
 
 
 regular = registers.regular.known_as("DY.S3")

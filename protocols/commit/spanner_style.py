@@ -124,6 +124,8 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
 
 def setup(n: int = 3, log: Layers = Layers("consensus/paxos")) -> Nodes:
     """n zones, and as many shards."""
+    if n < 1:
+        raise ValueError(f"n must be at least 1, not {n}")
     return [Zone(pid, tuple(log), role) for pid, role in log.items()]
 
 

@@ -16,6 +16,7 @@ Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed Sys
 
 from typing import Annotated
 
+from playground.protocol import Clash
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Verdict
 from playground.protocol import always, exclusion, pids, ranked, showpiece, upon
 from playground.protocol.display import Pane, as_list, as_pairs
@@ -127,6 +128,9 @@ served = exclusion.served
 def in_order(system: System) -> Verdict:
     """Whoever is inside has the oldest request of all that are known anywhere."""
     processes = system.up(Process)
+    for p in processes:
+        if p.phase in ("inside", "waiting") and p.pid not in p.requests:
+            return Clash(f"{p.pid} has lost its own request")
     inside = [(p.requests[p.pid], p.pid) for p in processes if p.phase == "inside"]
     waiting = [(p.requests[p.pid], p.pid) for p in processes if p.phase == "waiting"]
     return all(one < other for one in inside for other in waiting)

@@ -18,6 +18,7 @@ Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing sys
 
 from typing import Literal
 
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, showpiece, stable, upon
@@ -205,7 +206,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [("w1", Write("A")), ("r1", Read())]
+    return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
 atomic = registers.atomic.known_as("RG.S5")

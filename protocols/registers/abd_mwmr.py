@@ -20,6 +20,7 @@ Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997); the q
 
 from typing import Literal
 
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import pids, registers, showpiece, stable, upon
@@ -195,8 +196,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    rival = [("w2", Write("B"))] if any(node.pid == "w2" for node in nodes) else []
-    return [("w1", Write("A")), *rival, ("r1", Read())]
+    return for_existing(nodes, [("w1", Write("A")), ("w2", Write("B")), ("r1", Read())])
 
 
 atomic = registers.atomic.known_as("RG.S5")

@@ -22,6 +22,7 @@ Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing sys
          the scenarios quiz1_*.
 """
 
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Clash, Map, Message, Model, Nodes, Pid, Role, System, Timer
 from playground.protocol import Verdict, always, at_most_one_per, eventually, majority, monotone
 from playground.protocol import outputs, pids, showpiece, stable, upon
@@ -212,7 +213,7 @@ def _those(nodes: Nodes, role: type[Role]) -> Nodes:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [("w1", Write("A")), ("r1", Read())]
+    return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
 regular = registers.regular.known_as("RG.S1")

@@ -26,6 +26,7 @@ Source   Lamport, "On interprocess communication" (1986); "Fault-Tolerant Distri
 
 from typing import Literal
 
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Choice, Map, Message, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import pids, registers, showpiece, upon
 from playground.protocol.display import Pane, as_list, label_as
@@ -176,7 +177,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [("w1", Write("A")), ("r1", Read(), Read())]
+    return for_existing(nodes, [("w1", Write("A")), ("r1", Read(), Read())])
 
 
 atomic = registers.atomic

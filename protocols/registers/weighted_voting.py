@@ -15,6 +15,7 @@ Source   Gifford, "Weighted Voting for Replicated Data" (1979), without its tran
 
 from collections.abc import Collection
 
+from playground.protocol.nodes import for_existing
 from playground.protocol import Ask, Map, Model, Nodes, Pid, Role, System, Verdict
 from playground.protocol import eventually, pids, registers, stable, upon
 from playground.protocol.display import Pane, tally
@@ -174,7 +175,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    return [("w1", Write("A")), ("r1", Read())]
+    return for_existing(nodes, [("w1", Write("A")), ("r1", Read())])
 
 
 atomic = registers.atomic

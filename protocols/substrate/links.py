@@ -81,8 +81,8 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Two messages, one after the other."""
-    return [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b"))]
+    """Two messages, one after the other, if the link has room for both."""
+    return [("p1", Transmit("p2", body)) for body in ("a", "b")[: model(nodes).capacity]]
 
 
 @always(sees=[handed])
