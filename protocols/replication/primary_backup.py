@@ -126,7 +126,7 @@ class Replica(Role):
     def bury(self, who: Pid) -> None:
         """Do not wait for the dead.  If it was the primary, the next one takes over."""
         self.dead |= {who}
-        if who == self.primary:
+        if self.primary in self.dead:
             self.primary = next(pid for pid in self.replicas if pid not in self.dead)
             if self.primary == self.pid:
                 self.take_over()
@@ -136,7 +136,8 @@ class Replica(Role):
     def take_over(self) -> None:
         """Begin an epoch.  Some backups may have more of the log than others: first make all logs
         like your own."""
-        self.epoch += 1
+        # Counting up is not enough: it may have missed the epoch of its predecessor.
+        self.epoch = max(self.epoch + 1, self.replicas.index(self.pid))
         self.acked = Map()
         self.send(TakeOver(self.epoch, self.log, self.done), to=self.backups())
 

@@ -84,3 +84,21 @@ def test_a_backup_that_suspects_the_primary_renews_no_lease() -> None:
     late = "advance 16", "fire p2 detector.Check of=p1", "deliver Renew p1>p2"
     run = played(NAME, *late, setup={"n": 2, "lease": 20})
     assert "Promised" not in cost(run.state)["messages"]
+
+
+def test_successive_primaries_never_share_an_epoch():
+    second = "crash p1", "suspect p2 p1", "deliver TakeOver p2>p4", "crash p2"
+    third = "suspect p3 p1", "suspect p3 p2", "ask p3 Submit command=B"
+    early = "ask p1 Submit command=X", "deliver Update p1>p3"
+    setup = {"n": 4, "detector": "detectors/scripted"}
+    run = played("replication/primary_backup", *early, *second, *third, "finish", setup=setup)
+    assert run.outside() == []
+    assert run.world.nodes["p4"].log == run.world.nodes["p3"].log
+
+
+def test_the_late_takeover_of_a_crashed_primary_does_not_stop_failover():
+    second = "crash p1", "suspect p2 p1", "crash p2", "suspect p4 p1", "suspect p4 p2"
+    late = "deliver TakeOver p2>p4", "crash p3", "suspect p4 p3"
+    setup = {"n": 4, "detector": "detectors/scripted"}
+    run = played("replication/primary_backup", *second, *late, setup=setup)
+    assert run.world.nodes["p4"].primary == "p4"
