@@ -71,6 +71,16 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         return all(self.votes.get(site) == "yes" for site in self.sites)
 
     @upon(Impatience)
+    def time_out(self) -> None:
+        """After an abort, keep asking silent sites to vote: one that missed PREPARE has no timer,
+        and would never look for the outcome."""
+        silent = {*self.sites} - {*self.votes, self.pid}
+        if self.decided is None:
+            self.propose()
+        elif self.decided == "abort" and silent:
+            self.send(Prepare(), to=silent)
+            self.set_timer(Impatience())
+
     def propose(self) -> None:
         """Commit if all have said yes.  If that is not known, abort."""
         if self.decided is None:
@@ -79,7 +89,10 @@ class Site(commit.TransactionManager, commit.ResourceManager):
     @upon(consensus.Decided)
     def end(self, value: str) -> None:
         self.decided = "commit" if value == "commit" else "abort"
-        self.cancel_timer(Impatience())
+        if value == "commit":
+            self.cancel_timer(Impatience())
+        else:
+            self.set_timer(Impatience())
         self.output(Decided(self.decided))
 
     @upon(Refuse)

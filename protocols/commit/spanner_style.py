@@ -71,7 +71,10 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
     def read(self, name: str, value: str) -> None:
         self.known |= {name: value}
         if name == OUTCOME:
-            self.cancel_timer(Impatience())
+            if value == "commit":
+                self.cancel_timer(Impatience())
+            else:
+                self.set_timer(Impatience())
             self.output(Decided("commit" if value == "commit" else "abort"))
         elif self.coordinates:
             self.conclude()
@@ -94,6 +97,12 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
             else:
                 self.conclude()
             self.set_timer(Impatience())
+        elif self.known[OUTCOME] == "abort":
+            # A zone that missed PREPARE has no timer, and would never look for the outcome.
+            unprepared = {zone for zone in self.zones if self.known.get(zone) != "prepared"}
+            if silent := unprepared - {self.pid}:
+                self.send(Prepare(), to=silent)
+                self.set_timer(Impatience())
 
     @upon(Refuse)
     def refuse(self) -> None:

@@ -25,7 +25,7 @@ def test_no_crash_and_no_impatience_breaks_a_property() -> None:
     faults = Faults(timers=1, crashes=1, crash_points=9)
     found = search(consensus_commit, None, faults, setup={"n": 2})
     found.check()
-    assert found.states == 895
+    assert found.states == 890
 
 
 @pytest.mark.parametrize("crashed", ["p1", "p2", "p3"])
@@ -56,3 +56,14 @@ def test_if_all_crash_after_the_vote_they_still_decide() -> None:
     assert "T2" not in str(run.state.told)
     run.say("ask p1 Lock tx=T2")
     assert "T2" in str(run.state.told)
+
+
+@pytest.mark.parametrize("name", ["consensus_commit", "spanner_style"])
+def test_a_site_that_missed_everything_learns_of_the_abort(name):
+    run = played(f"commit/{name}", "cut {p1,p2} | {p3}", "ask p1 Refuse", "ask p1 Begin")
+    while "abort" not in str(run.state.told.get("p2")):
+        assert run.state.step < 100
+        run.say("step")
+    for line in ("drop * *>p3", "crash p1", "heal", "finish"):
+        run.say(line)
+    assert (run.verdicts()["decided"], run.outside()) == ("reached", [])
