@@ -17,8 +17,10 @@ from playground.forms.form import (
     several,
     split,
 )
+from playground.forms.request_defaults import usual_request, with_unused_value
 from playground.protocol import Event, Input, Message, Pid
 from playground.protocol.roles import stack
+from playground.session.environment import owed
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.text.commands import ReplayCommand
@@ -120,34 +122,26 @@ def edit(session: Session, values: Values, flight: InFlightMessage) -> Form:
 
 def ask(session: Session, values: Values) -> Form:
     """An input, by default what the protocol's workload asks of that node."""
-    nodes = session.world.nodes
     able = [p for p in session.world.rules.pids if _inputs(session, p)]
     if not able:
         raise BadInput(f"nothing can be asked of a node of {session.protocol.name}")
     able = [p for p in able if p not in session.world.down]
     if not able:
         raise BadInput("whoever could be asked for something is down")
-    pid = choice("pid", "node", able, values, steers=True)
+    due = next((each.pid for each in owed(session.world)), "")
+    pid = choice("pid", "node", able, {"pid": due, **values}, steers=True)
     known = _inputs(session, pid.value)
-    usual = _usual(session, pid.value)
+    usual = usual_request(session, pid.value)
     start = {"input": type(usual).__name__} if usual else {}
     kind = choice("input", "input", list(known), {**start, **values}, steers=True)
     like = usual if usual is not None and type(usual).__name__ == kind.value else None
     own = event_fields(known[kind.value], session, values, like)
+    own = [field if field.key in values else with_unused_value(session, field) for field in own]
 
     def spell(v: Values) -> str:
         return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{assigned(v, own)}"
 
-    assert pid.value in nodes
     return Form("ask a node", (pid, kind, *own), spell)
-
-
-def _usual(session: Session, pid: Pid) -> Input | None:
-    """What is next in the node's program, or else what is asked of it first."""
-    if program := session.world.programs.get(pid):
-        return program.inputs[0]
-    workload = session.protocol.workload(session.nodes)
-    return next((first for node, first, *_ in workload if node == pid), None)
 
 
 def _inputs(session: Session, pid: Pid) -> dict[str, type[Event]]:

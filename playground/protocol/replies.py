@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from playground.protocol.events import Input, Output
+from playground.protocol.events import Event, Input, Output
 from playground.values import Record
 
 In = TypeVar("In", bound=type[Input])
@@ -89,7 +89,7 @@ def _mark(kind: type, name: str, value: Any) -> None:
     setattr(kind, name, value)
 
 
-def reply_rule(output: Output) -> ReplyRule | None:
+def reply_rule(output: Output | type[Event]) -> ReplyRule | None:
     return getattr(output, "__reply_rule__", None)
 
 

@@ -11,7 +11,10 @@ from playground.protocol import Input
 from playground.text.notation import fields_of
 from playground.text.styled_text import HUES, Cell, Line
 
-GIVEN = re.compile(r'(ask|forge|edit) (\S+) .*?\b(?:value|command|order|body|m)=("[^"]+"|[\w-]+)')
+PAYLOADS = ("value", "command", "order", "body", "m")
+"""Fields that hold what a user proposes, writes or broadcasts."""
+
+GIVEN = re.compile(rf'(ask|forge|edit) (\S+) .*?\b(?:{"|".join(PAYLOADS)})=("[^"]+"|[\w-]+)')
 """A command that brings a value into play: what it does, to whom, and the value."""
 
 MARKED = {"", "strong", "now", "code", "good", "name"}
@@ -39,7 +42,7 @@ class Hues:
         verb, pid, value = found.groups()
         value = value.strip('"')
         known = len(self._values), len(self._leaders)
-        if not (value.isdigit() or value in ("true", "false")):
+        if not (value.isdigit() or value in ("true", "false", "-")):
             self._values.setdefault(value, HUES[len(self._values) % len(HUES)])
             if verb == "ask":
                 self._leaders.setdefault(pid, self._values[value])
@@ -62,7 +65,7 @@ class Hues:
     def _compile(self) -> None:
         ballot = rf"\(\d+, ?(?P<leader>{_any(self._leaders)})\)"
         words = _any(self._values)
-        alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(]))"
+        alone = rf"(?<![\w.])(?:{words})(?:(?=[₀-₉])|(?![\w.=(✓]))"
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         words = _any(self._values.keys() - ARTICLES)

@@ -160,3 +160,9 @@ def test_chained_hotstuff_draws_the_stage_of_each_block():
 @pytest.mark.parametrize("name", ["replication/raft", "available/dynamo"])
 def test_a_random_run_is_readable(name):
     assert list(problems(random_run(name, 0))) == []
+
+
+def test_hyphens_and_verdict_marks_are_not_values():
+    hues = Hues(["ask p1 Submit command=-", "ask p2 Submit command=A"])
+    cells = (("leader - ", ""), ("A✓", "good"))
+    assert hues.paint(cells) == cells

@@ -1,0 +1,51 @@
+"""The request that the form for inputs proposes."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from itertools import chain, count
+from string import ascii_lowercase, ascii_uppercase
+
+from playground.forms.form import FormField
+from playground.protocol import Input, Pid
+from playground.protocol.detector import Oracle
+from playground.protocol.replies import reply_rule
+from playground.session.environment import owed
+from playground.session.session import Session
+from playground.values import text
+from playground.views.hues import PAYLOADS
+
+
+def usual_request(session: Session, pid: Pid) -> Input | None:
+    """Return the input that the node's user owes, the next one of its program, or its first one
+    in the workload.  A node without any takes another node's."""
+    world = session.world
+    program = world.programs.get(pid)
+    workload = sorted(session.protocol.workload(session.nodes), key=lambda ask: ask[0] != pid)
+    candidates = chain(
+        (ask.input for ask in owed(world) if ask.pid == pid),
+        program.inputs if program else (),
+        (first for _, first, *_ in workload if not isinstance(first, Oracle)),
+    )
+    return next((each for each in candidates if type(each) in world.nodes[pid].handlers), None)
+
+
+def with_unused_value(session: Session, field: FormField) -> FormField:
+    """Replace a letter that a recent request carried, so that requests can be told apart."""
+    requests = session.state.requests
+    if field.name not in PAYLOADS or field.choices or not re.fullmatch("[A-Za-z]", field.value):
+        return field
+    if _decides_once(session):
+        return field
+    used = {text(value) for request in requests for value in request.input}
+    letters = ascii_lowercase if field.value.islower() else ascii_uppercase
+    numbered = (f"{letters[0]}{n}" for n in count(session.state.asks + 1))
+    forgotten = session.state.asks > len(requests)  # any letter may have been used
+    candidates = numbered if forgotten else chain([field.value], letters, numbered)
+    return replace(field, value=next(value for value in candidates if value not in used))
+
+
+def _decides_once(session: Session) -> bool:
+    """In single-shot agreement a repeated request is a retry, which keeps its value."""
+    return any((rule := reply_rule(e)) and rule.final for e in session.protocol.events.values())
