@@ -78,13 +78,17 @@ class LiveSchedule:
 
 
 class Steady:
-    """Tells when a live run has become steady: every timer had its turn and no node changed."""
+    """Tells when a live run has become steady: every timer had its turn and no node changed.
 
-    def __init__(self) -> None:
+    `nodes` returns the part of a world that is compared.
+    """
+
+    def __init__(self, nodes: Callable[[World], object] = lambda world: world.nodes) -> None:
+        self._nodes = nodes
         self._since: State | None = None
 
     def __call__(self, state: State) -> bool:
-        if self._since is None or self._since.world.nodes != state.world.nodes:
+        if self._since is None or self._nodes(self._since.world) != self._nodes(state.world):
             self._since = state
         longest = max((each.duration for each in state.clock.running.values()), default=0)
         return state.world.time is None and state.clock.now - self._since.clock.now > 2 * longest

@@ -246,7 +246,8 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]
     end = yield from _follow(run, state, monitor, PATIENCE)
     if run.storm or (end.clock.hinted and (run.period or 0) > 1):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
-        steady = Steady()
+        # Terms are compared by rank, because an isolated candidate raises its own forever.
+        steady = Steady(lambda world: canonical(world)[0])
         live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
         end = yield from _follow(live, state, monitor, LIVE)
         return Future(1 if steady(end) else run.period, end)
