@@ -47,7 +47,7 @@ from playground.session.transitions import (
     start,
 )
 from playground.session.verdicts import LIVE, PATIENCE, FairRun, Slowly, Word, at_once, verdicts
-from playground.session.waiting import why_idle
+from playground.session.waiting import NothingToDo, why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -203,8 +203,7 @@ class Session:
                 self._on_messages(verb, which)
             case c.StepCommand():
                 if not self.run(self._resumed(FairSchedule(self.seed)), 1):
-                    why = why_idle(self.state, self.properties)
-                    raise BadInput(f"nothing can happen now; {why}")
+                    raise NothingToDo(why_idle(self.state, self.properties))
             case c.RunCommand(_, steps):
                 self.run(self.schedule(command), steps)
             case c.FinishCommand():

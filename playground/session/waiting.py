@@ -8,8 +8,10 @@ from typing import Literal
 from playground.protocol import Input, Property
 from playground.protocol.detector import Oracle
 from playground.protocol.roles import stack
+from playground.session.environment import owed
 from playground.session.live import LiveSchedule
 from playground.session.state import InFlightMessage, State
+from playground.text.errors import BadInput
 from playground.values import naturally
 
 Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
@@ -17,6 +19,13 @@ Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "
 
 NAMED = 3
 """Names in a list before the rest is counted."""
+
+
+class NothingToDo(BadInput):
+    """A step was asked of a run in which nothing can happen."""
+
+    def __init__(self, why: str) -> None:
+        super().__init__(f"nothing can happen now; {why}")
 
 
 def why_idle(
@@ -43,6 +52,9 @@ def _obstacles(state: State, properties: Iterable[Property]) -> Iterator[tuple[s
 def _unobstructed(state: State) -> tuple[str, Remedy]:
     """Explain a run in which no message is kept from a running node."""
     world = state.world
+    if due := owed(world):
+        kinds = _list({type(ask.input).__name__ for ask in due})
+        return f"{_subject({ask.pid for ask in due})} waiting for {kinds}: `?` submits it", "ask"
     clients = {r.pid for r in state.requests if r.pending} - world.down
     inputs = _inputs(state)
     unanswered = f"{_subject(clients)} waiting for a result" if clients else "the nodes are idle"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import lru_cache
+from itertools import islice
 from typing import Any, NamedTuple
 
 from playground.protocol import Output, Pid, Role
@@ -49,8 +50,11 @@ def outcome(request: ClientRequest, state: State) -> Outcome:
         return stuck
     if request.crashed and not field:
         return Outcome("?", f"no reply: {pid} crashed", "warn")
-    why = _unreachable(state).get(pid, "")
-    return Outcome("…", f"pending: {pid} is {why}" if why else "pending", "warn")
+    if why := _unreachable(state).get(pid, ""):
+        return Outcome("…", f"pending: {pid} is {why}", "warn")
+    if not field and (peers := _out_of_reach(pid, state)):
+        return Outcome("…", f"pending: {pid} cannot reach {node_list(peers)}", "warn")
+    return Outcome("…", "pending", "warn")
 
 
 def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line]]:
@@ -94,6 +98,15 @@ def _unreachable(state: State) -> dict[Pid, str]:
     labels = partition_of(state.world).labels
     isolated = {pid: label for pid, label in labels.items() if label == CUT_OFF}
     return isolated | dict.fromkeys(state.world.down, "down")
+
+
+def _out_of_reach(pid: Pid, state: State) -> list[Pid]:
+    """Return the receivers of a node's messages in flight, if faults block all of those."""
+    world = state.world
+    envelopes = (flight.envelope for flight in islice(state.flights.values(), SEARCHED))
+    receivers = {envelope.dst for envelope in envelopes if envelope.src == pid}
+    blocked = all(dst in world.down or (pid, dst) in world.cuts for dst in receivers)
+    return naturally(receivers) if blocked else []
 
 
 def _stuck(payload: Any, state: State) -> Outcome | None:

@@ -173,6 +173,13 @@ def test_heartbeats_are_no_livelock(protocol):
     assert run.verdicts()["committed"] == "blocked"
 
 
+def test_an_isolated_candidate_is_no_livelock():
+    run = played("raft", "run live 60", setup={"n": 5})
+    for line in (isolate(run, "p5"), SUBMIT + "A", "run live 80"):
+        run.say(line)
+    assert run.verdicts()["committed"] == "blocked"
+
+
 @pytest.mark.parametrize("protocol", ["multi_paxos", "viewstamped_replication", "paxos_primary"])
 def test_committed_waits_for_an_open_command(protocol):
     run = played(protocol, SUBMIT + "A", "finish", "ask p1 Submit command=B", "drop * p1>*")
@@ -188,6 +195,7 @@ def test_committed_waits_for_an_open_command(protocol):
         ("multi_paxos", ["crash p1"], "failure detector: `run live 100`"),
         ("cbcast", ["ask p1 Broadcast m=a", "hold * p1>p2", RUN], "held: `release`"),
         ("cbcast", ["cut p1>p2", "ask p1 Broadcast m=a", RUN], "partition: `heal`"),
+        ("ricart_agrawala", ["ask p1 Enter", "ask p2 Enter", RUN], "p1 is waiting for Leave"),
         ("ricart_agrawala", ["crash p2", "ask p1 Enter", RUN], "p2 is down: `recover`"),
         ("ricart_agrawala", ["ask p1 Enter", "drop * p1>*"], "p1 is waiting for a result"),
     ],

@@ -181,13 +181,13 @@ async def test_a_notice_that_was_clicked_away_comes_again() -> None:
         await d.press("plus")
         await d.press("minus")
         await d.press("plus")
-        assert d.notices().count("speed: 5 steps in a second") == 1
+        assert d.notices().count("speed: 5 steps per second") == 1
         while d.app.screen.query(Toast):
             await d.pilot.click(Toast)
             await d.pilot.pause()
         assert not d.notices()
         await d.press("minus", "plus")
-        assert d.notices().count("speed: 5 steps in a second") == 1
+        assert d.notices().count("speed: 5 steps per second") == 1
 
 
 @on_screen

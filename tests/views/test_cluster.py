@@ -54,6 +54,7 @@ def drawn(session, columns, rows):
         ("abd_mwmr", ["ask w1 Write value=X", RUN, "ask r1 Read", RUN], ["written", "returned X"]),
         ("best_effort_broadcast", [ISOLATE, "ask p2 Broadcast m=X", RUN], ["delivered at p2,p3"]),
         ("ricart_agrawala", ["ask p1 Enter", "ask p2 Enter", RUN], ["entered", "pending"]),
+        ("dynamo", ["crash n1", "ask w1 Put value=X key=x"], ["pending: w1 cannot reach n1"]),
         ("logical_clocks", ["ask p1 Act"], ["no reply expected"]),
     ],
 )

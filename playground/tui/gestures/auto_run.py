@@ -78,9 +78,18 @@ class AutoRun(Part):
             self.explain_idle()
 
     def explain_idle(self) -> None:
+        self.play.notice(self.why_idle(), wrong=False)
+
+    def why_idle(self) -> str:
+        """Say what the nodes are waiting for, and which key helps."""
+        if self._script_is_next:
+            return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
         session = self.play.game.session
-        why = why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
-        self.play.notice(why, wrong=False)
+        return why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
+
+    @property
+    def _script_is_next(self) -> bool:
+        return self.play.game.scripted and self.play.game.left is None
 
     def _next(self) -> SessionAction | None:
         session = self.play.game.session
@@ -109,7 +118,7 @@ class AutoRun(Part):
             self._start()
             self.play.sync()
         else:
-            self.play.notice(f"speed: {SPEEDS[self._speed]} steps in a second", wrong=False)
+            self.play.notice(f"speed: {SPEEDS[self._speed]} steps per second", wrong=False)
 
     def _start(self) -> None:
         rate = min(SPEEDS[self._speed], FRAMES)
@@ -127,6 +136,8 @@ class AutoRun(Part):
             return
         if action is None:
             self._idle = self.play.game.session.state
+            if self._script_is_next:  # otherwise the script's key would only end this run
+                self.pause()
             self.play.sync(self.play.since)
             self.explain_idle()
             return

@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from playground.session.state import State
+from playground.session.waiting import NothingToDo
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
@@ -58,14 +59,18 @@ class Commands(Part):
                 return None
             session.do(command)
         except BadInput as error:
-            self.play.query_one(Log).add(line(("✗ ", "bad"), visible(str(error))))
-            return str(error)
+            idle = isinstance(error, NothingToDo)  # its advice names commands, not keys
+            wrong = str(NothingToDo(self.play.auto.why_idle()) if idle else error)
+            self.play.query_one(Log).add(line(("✗ ", "bad"), visible(wrong)))
+            return wrong
         self.tell_problem()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
             self.play.auto.pause()  # else a run would go on from there at once
             self.play.sync()
         elif session.state.step == first:
             self.play.sync(self.play.since)  # what was just done is still what was just done
+            if isinstance(command, c.RunCommand) and command.steps:
+                self.play.notice(self._why_ended(command), wrong=False)
         else:
             self.did(began)
             self.play.commands.done = session.state, str(command)
@@ -93,10 +98,16 @@ class Commands(Part):
             self.play.commands.done = self.play.game.session.state, str(command)
             self.play.sync(first)
             if taken < command.steps:
-                why = "stopped" if run.stopped else "nothing more can happen"
-                self.play.notice(f"{why} after {taken:,} steps", wrong=False)
+                ended = "stopped" if run.stopped else "nothing more can happen"
+                why = "" if run.stopped else f"; {self._why_ended(command)}"
+                self.play.notice(f"{ended} after {taken:,} steps{why}", wrong=False)
 
         self.play.app.push_screen(long_run_screen.LongRunScreen(run), over)
+
+    def _why_ended(self, command: c.RunCommand) -> str:
+        if command.policy == "bivalent":
+            return "found no step that keeps two decisions possible"
+        return self.play.auto.why_idle()
 
     def tell_problem(self) -> None:
         """Once: the disk refuses the journal."""

@@ -9,6 +9,8 @@ from playground.tui.gestures.part import Part
 from playground.tui.lazy import later
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.queue import Queue
+from playground.views.partitions import CUT_OFF
+from playground.views.view import node_view
 
 if TYPE_CHECKING:
     from playground.forms import console
@@ -34,6 +36,18 @@ class FaultGestures(Part):
             return last.pid if last is not None and last.pid else nodes.pid
         return flight.envelope.dst
 
+    @property
+    def _victim(self) -> Pid:
+        """The default node for a fault.  During a live run the highlighted message changes too
+        fast to be a choice, so it is the leader, if there is one."""
+        if not self.play.auto.running or self.pane(Nodes).has_focus:
+            return self.node
+        state = self.play.game.session.state
+        up = (
+            node_view(p, None, state) for p in state.world.rules.pids if p not in state.world.down
+        )
+        return next((view.pid for view in up if view.leads and view.cut != CUT_OFF), self.node)
+
     def action_ask(self) -> None:
         nodes = self.pane(Nodes)
         self.play.dialogs.form(messages.ask, {"pid": nodes.pid} if nodes.has_focus else {})
@@ -42,7 +56,7 @@ class FaultGestures(Part):
         self.play.dialogs.form(faults.fire, {"pid": self.node})
 
     def action_crash(self) -> None:
-        self.play.dialogs.form(faults.crash, {"pid": self.node})
+        self.play.dialogs.form(faults.crash, {"pid": self._victim})
 
     def action_recover(self) -> None:
         self.play.dialogs.form(faults.recover, {"pid": self.node})
@@ -61,7 +75,7 @@ class FaultGestures(Part):
         )
 
     def action_cut(self) -> None:
-        self.play.dialogs.form(faults.cut, {"pid": self.node})
+        self.play.dialogs.form(faults.cut, {"pid": self._victim})
 
     def action_heal(self) -> None:
         self.play.dialogs.form(faults.heal)

@@ -15,9 +15,10 @@ def what_else(game: OpenSession) -> list[Line]:
     fires = "chooses" if state.world.choosing else "fires a timer"
     possible = [
         ("next", "goes on with the script", game.scripted),
+        ("run", "runs or pauses the protocol", bool(timers) and not game.scripted),
         ("tick", "ends the round", timing == "rounds"),
         ("advance", "lets time pass", timing == "timed"),
         ("fire", f"{fires}: {', '.join(timers)}", bool(timers)),
-        ("ask", "asks a node for something", True),
+        ("ask", "submits a request", True),
     ]
     return [line((f"{key_of(id)} ", "key"), visible(told)) for id, told, can in possible if can]

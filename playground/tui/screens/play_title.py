@@ -23,8 +23,8 @@ def cluster_title() -> str:
         "cut": "partition",
         "heal": "heal",
     }
-    keys = (f"{key_of(action)} {verb}" for action, verb in verbs.items())
-    return f"cluster · {'  '.join(keys)}"
+    keys = (f"[{key_of(action)}] {verb}" for action, verb in verbs.items())
+    return "  ".join(keys)
 
 
 def title_ends(
