@@ -17,7 +17,7 @@ from playground.session_search.traitors import offers, unlisted
 STATES = 200_000
 """The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
 
-TOLERATED_WORK = 300_000
+TOLERATED_WORK = 100_000
 """States times forgeries, where the model tolerates the traitors.  No violation is expected to end
 such a pass early, so it would otherwise turn every quick proof into a long search."""
 
@@ -38,13 +38,13 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
     starts = [wider for start in driver.starts() if (wider := _widened(session, start))]
     if not starts:
         return found
-    if bounds.states is None and not driver.walks:
-        bounds = replace(bounds, states=_states_per_start(starts))
+    if not driver.walks:
+        bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
     second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).past_failures(ask)
     if second.violation or second.stopped == "interrupt":
         return Finding(together(first, second), prefix)
     both = together(second, first)
-    gap = f"derived forgeries in only {second.states:,} states"
+    gap = f"derived forgeries in only {second.states:,} states (a high bound of states adds more)"
     result = replace(
         first,
         never_reached=both.never_reached,
@@ -55,10 +55,12 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
     return Finding(result)
 
 
-def _states_per_start(starts: list[Start]) -> int:
-    if all(0 < len(start.world.corrupt) <= bearable(start.world) for start in starts):
-        return 1 + TOLERATED_WORK // sum(len(start.faults.forgeable) for start in starts)
-    return 1 + STATES // len(starts)
+def _states_per_start(starts: list[Start], given: int | None) -> int:
+    states = 1 + STATES // len(starts) if given is None else given
+    if not all(0 < len(start.world.corrupt) <= bearable(start.world) for start in starts):
+        return states
+    forgeries = sum(len(start.faults.forgeable) for start in starts)
+    return min(states, 1 + max(TOLERATED_WORK, given or 0) // forgeries)
 
 
 def _widened(session: Session, start: Start) -> Start | None:

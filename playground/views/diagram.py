@@ -284,7 +284,7 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
     """What the row says beside the lanes, also what has no room on them."""
     parts = [event.note] if event.note else []
     if event.what is not None and event.src is not None:
-        parts.insert(0, say(event.what))
+        parts.insert(1 if event.discarded else 0, say(event.what))
     if event.action == "forge":
         parts[:0] = [] if event.outside else ["forged"]  # else that is told with what it left
     elif event.action in ("ask", "fire", "choose"):

@@ -430,7 +430,7 @@ def _enough(model: Model, world: World, liars: int) -> str:
 
 def happened(event: StepRecord) -> str:
     """One step in one sentence, after its command."""
-    parts = []
+    parts = [event.note] if event.discarded else []  # first, so that a narrow line shows it
     if event.what is not None and event.src:
         parts.append(f"{say(event.what)} {event.src}>{event.dst}")
     changes = ((c.pid, f"{c.field} {change_label(c.old, c.new)}") for c in event.changes)
@@ -440,7 +440,7 @@ def happened(event: StepRecord) -> str:
     elif event.sent:
         parts.append(f"now {' '.join(f.name for f in event.sent)} is in flight")
     parts += [f"{who}: {told}" for who, told in at_once((p, say(o)) for p, o in event.told)]
-    parts += [event.note] if event.note else []
+    parts += [event.note] if event.note and not event.discarded else []
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} is up till the middle of its next step")
     parts += [f"outside: {what}" for what in event.outside]

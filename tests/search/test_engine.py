@@ -43,6 +43,7 @@ from playground.search.packed.behaviour import Behaviour
 from playground.search.packed.networks import Widths
 from playground.search.packed.space import Space
 from playground.search.result import Bounds, Result
+from playground.values import replace as replace_record
 from protocols.commit.two_phase_commit import Decision
 from protocols.leases.lease_service import Acquire
 from tests.search import models
@@ -318,7 +319,8 @@ def test_on_random_walks_each_packed_step_is_that_of_the_core(
             move = random.choice(moves)
             packed = space.after(packed, move)
             world = asked(world, move.actions)
-            assert space.unpack(packed) == world
+            # Packed states do not record tampering.
+            assert space.unpack(packed) == replace_record(world, tampered=False)
 
 
 EVERYTHING = Faults(
