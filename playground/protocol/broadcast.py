@@ -15,7 +15,7 @@ Source  Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import lru_cache
 from itertools import combinations
 from typing import Any, NamedTuple
@@ -27,7 +27,7 @@ from playground.protocol.observations import traces
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.properties import Clash, System, Verdict, always, eventually
 from playground.protocol.replies import answers, carries
-from playground.protocol.roles import Role
+from playground.protocol.roles import Role, stack
 
 Payload = Any
 """Whatever the layer above wants to tell all."""
@@ -49,6 +49,20 @@ class Delivered(Decision):
 
 
 label_as(Delivered, "{m} · from {sender}")
+
+
+class Broadcaster(Role):
+    """A process that tells the layers above it whether its broadcast is uniform."""
+
+    def is_uniform(self) -> bool:
+        """Do its deliveries bind the others even if it crashes?"""
+        return False
+
+
+def all_uniform(nodes: Iterable[Role]) -> bool:
+    """Is every `Broadcaster` among these nodes and their layers uniform?"""
+    parts = (part for node in nodes for _, part in stack(node))
+    return all(part.is_uniform() for part in parts if isinstance(part, Broadcaster))
 
 
 history = traces(Broadcast, Delivered)

@@ -25,10 +25,9 @@ from typing import Any
 
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Record, Role, System, Verdict
 from playground.protocol import always, at_most_one_per, initially, layer, services, upon
-from playground.protocol.broadcast import Broadcast, Delivered
+from playground.protocol.broadcast import Broadcast, Delivered, all_uniform
 from playground.protocol.display import Pane, describe, label_as, layer_pane
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
-from protocols.broadcast._total_order import all_uniform
 
 
 class Update(Record):

@@ -10,11 +10,10 @@ on (INSTALLED, RESUME).  Here you are that service, and must exclude only crashe
 `groups/group_membership` is a real one.
 """
 
-from playground.protocol import Map, Message, Nodes, Pid, Record, Role, initially, upon
-from playground.protocol.broadcast import Broadcast, Delivered, Payload
+from playground.protocol import Map, Message, Pid, Record, initially, upon
+from playground.protocol.broadcast import Broadcast, Broadcaster, Delivered, Payload
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
 from playground.protocol.membership import NewView
-from playground.protocol.roles import stack
 
 Place = tuple[int, Pid]  # a number, and who gave it
 
@@ -51,7 +50,7 @@ label_as(Flushed, lambda m: f"view {m.view} · log {as_log(m.log)} · open {as_l
 label_as(Install, lambda m: f"view {m.view} · {describe(m.members)} · log {as_log(m.log)}")
 
 
-class Member(Role):
+class Member(Broadcaster):
     """Delivers messages by their places."""
 
     all: tuple[Pid, ...]
@@ -104,10 +103,6 @@ class Member(Role):
     def is_next(self, place: Place) -> bool:
         """Can nothing come before this place any more?"""
         return place[0] == len(self.log) + 1
-
-    def is_uniform(self) -> bool:
-        """Do its deliveries bind the others even if it crashes?"""
-        return False
 
     @upon(NewView)
     def lead(self, members: tuple[Pid, ...]) -> None:
@@ -182,9 +177,3 @@ class Member(Role):
             unordered=as_list(self.open),
             members=as_list(self.members),
         )
-
-
-def all_uniform(nodes: Nodes) -> bool:
-    """Is every broadcast of this family in these nodes, or in their layers, uniform?"""
-    parts = (part for node in nodes for _, part in stack(node))
-    return all(part.is_uniform() for part in parts if isinstance(part, Member))

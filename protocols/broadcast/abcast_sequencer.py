@@ -24,7 +24,7 @@ from playground.protocol import broadcast, outputs, pids, showpiece, upon
 from playground.protocol.broadcast import Broadcast, Delivered
 from playground.protocol.display import Pane, label_as
 from playground.protocol.replies import no_reply
-from protocols.broadcast._total_order import Item, Member, Place, all_uniform
+from protocols.broadcast._total_order import Item, Member, Place
 
 
 @no_reply
@@ -180,7 +180,7 @@ def setup(n: int = 3, uniform: bool = False, direct: bool = False) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """What a process delivered before it crashed counts only if the broadcast is uniform."""
-    uniform = () if all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
+    uniform = () if broadcast.all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

@@ -15,10 +15,9 @@ Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distribut
 """
 
 from playground.protocol import Ask, Layers, Model, Nodes, Pid, Role, consensus, layer, upon
-from playground.protocol.broadcast import Broadcast, Delivered
+from playground.protocol.broadcast import Broadcast, Delivered, all_uniform
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, layer_pane
-from protocols.broadcast._total_order import all_uniform
 
 
 class Process(Role):

@@ -28,7 +28,7 @@ from playground.protocol import always, broadcast, in_flight, pids, ranked, upon
 from playground.protocol.broadcast import Broadcast
 from playground.protocol.display import Pane, label_as
 from playground.protocol.pictures import Network, picture, token_ring
-from protocols.broadcast._total_order import Item, Member, Place, all_uniform
+from protocols.broadcast._total_order import Item, Member, Place
 
 Hop = Annotated[int, ranked]
 
@@ -184,7 +184,7 @@ def setup(n: int = 3, uniform: bool = False, on_request: bool = False) -> Nodes:
 
 def model(nodes: Nodes) -> Model:
     """What a process delivered before it crashed counts only if the broadcast is uniform."""
-    uniform = () if all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
+    uniform = () if broadcast.all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

@@ -28,7 +28,6 @@ Cost     2n^2-n+1 messages for a request, 5 delays: 29 messages for f = 1, 92 fo
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).
 """
 
-import re
 from collections import Counter
 from collections.abc import Iterable
 from itertools import permutations
@@ -41,7 +40,6 @@ from playground.protocol import ranked, sent, services, upon
 from playground.protocol.display import Listing, Pane, as_list, as_log, describe, label_as, tally
 from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
-from playground.values import quoted
 
 View = Annotated[int, ranked]
 Replies = Map[Pid, tuple[int, Value]]  # the last one to each client, and its timestamp
@@ -511,7 +509,7 @@ def named(m: Order) -> Digest:
     if m is None:
         return NULL
     f, value, t = m.body
-    call = f if f.isalnum() else quoted(f)
+    call = f if f.isalnum() else repr(f)
     return f"{call}{'' if value is None else f'_{_unambiguous(value)}'}.{m.by}.{t}"
 
 
@@ -519,8 +517,8 @@ def _unambiguous(value: Value) -> str:
     """Quote a string that could be read as another value: 1 and "1" need different digests."""
     if not isinstance(value, str):
         return str(value)
-    plain = re.fullmatch(r"[^\W\d][\w .-]*", value) and value not in ("True", "False")
-    return value if plain else quoted(value)
+    plain = value[:1].isalpha() and "(" not in value and value not in ("True", "False")
+    return value if plain else f'"{value}"'
 
 
 def digest_label(d: Digest) -> str:

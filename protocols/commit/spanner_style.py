@@ -98,11 +98,14 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
                 self.conclude()
             self.set_timer(Impatience())
         elif self.known[OUTCOME] == "abort":
-            # A zone that missed PREPARE has no timer, and would never look for the outcome.
-            unprepared = {zone for zone in self.zones if self.known.get(zone) != "prepared"}
-            if silent := unprepared - {self.pid}:
-                self.send(Prepare(), to=silent)
-                self.set_timer(Impatience())
+            self.wake_unprepared()
+
+    def wake_unprepared(self) -> None:
+        """A zone that missed PREPARE has no timer, and would never look for the outcome."""
+        unprepared = {zone for zone in self.zones if self.known.get(zone) != "prepared"}
+        if silent := unprepared - {self.pid}:
+            self.send(Prepare(), to=silent)
+            self.set_timer(Impatience())
 
     @upon(Refuse)
     def refuse(self) -> None:

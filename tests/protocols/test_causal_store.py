@@ -123,7 +123,7 @@ def test_a_client_that_has_moved_waits_for_what_it_has_seen() -> None:
     run = played(NAME, *MOVING[:1], "deliver Request c1>p1", "deliver Reply p1>c1",
                  "hold Update p1>p2", *MOVING[2:], "run fifo 30",
                  setup={"n": 2, "clients": 1})  # fmt: skip
-    assert run.verdicts()["answered"] == "livelock"  # it asks again and again
+    assert run.verdicts()["answered"] == "open"  # the update is only held
     run.say("finish")
     assert str(run.state.told["c1"].output) == "Returned(A)"
 
