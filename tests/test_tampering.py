@@ -126,6 +126,11 @@ def test_finish_gives_up_when_a_forgery_blocks_a_growing_log():
     assert played("state_machine", *lines).state.step < 1500
 
 
+def test_finish_gives_up_on_failing_retries_in_a_timed_model():
+    lines = "leader * p1", "ask c1 Lock", "edit m3 session=(zz, 1)", "finish"
+    assert played("lock_service", *lines).state.step < 1500
+
+
 def test_numbers_can_be_broadcast():
     run = played("fbcast", "ask p1 Broadcast m=1", "ask p2 Broadcast m=2", "finish")
     assert run.verdicts()["integrity"] == "holds"

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Callable
-from pathlib import Path
 from types import FrameType
 from typing import Any, TypeVar
 
@@ -94,7 +93,7 @@ def location(error: BaseException) -> str:
 
 def in_plain_words(error: BaseException) -> str:
     """Explain an exception to someone who does not read Python, and give its line for authors."""
-    where = Path(location(error)).name
+    where = re.split(r"[/\\]", location(error))[-1]
     return f"{_reason(error)} ({where})" if where else _reason(error)
 
 

@@ -99,6 +99,7 @@ class State(Record):
     requests: Requests = ()
     clock: NominalClock = NominalClock()
     reports: Reports = PersistentMap()
+    discards: int = 0  # steps whose handler failed after tampering
 
     def in_flight(self) -> list[InFlightMessage]:
         """Oldest first."""

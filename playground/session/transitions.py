@@ -216,6 +216,8 @@ def _follow(
             after = replace(after, fired=after.fired.set((pid, timer), after.step))
         case _:
             pass
+    if step.discarded:
+        after = replace(after, discards=state.discards + 1)
     swallowed: list[Envelope] = []
     if step.lost:
         after, swallowed = _forget_lost(after, step.lost)

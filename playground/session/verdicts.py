@@ -42,6 +42,9 @@ LIVE = 1_000
 STORM = 20
 """Rounds of timers after which a fair run counts as an endless series of needless timeouts."""
 
+DISCARDS = 40
+"""Discarded steps after which a fair run gives up, as its retries keep failing."""
+
 MEMORY = 2_000
 """Steps of a run that are looked through for a circle."""
 
@@ -182,15 +185,19 @@ class FairRun:
         self._rounds: list[Any] = []
         self._seen: dict[Any, tuple[int, World]] = {}  # in what round
         self._fired: set[Fire | Tick | Elapse] = set()
+        self._discards: int | None = None  # before this run
 
     def next(self, state: State) -> SessionAction | None:
+        if self._discards is None:
+            self._discards = state.discards
         deed = self._fair.next(state)
         if deed is None:
             self.period = 0
         elif is_choice(deed):  # the next time it may turn out otherwise, so nothing repeats itself
             self._seen.clear()
         elif isinstance(deed, Fire | Tick | Elapse):
-            if self._enough(state) or self._repeats(state, deed):
+            failing = state.discards - self._discards >= DISCARDS
+            if self._enough(state) or self._repeats(state, deed) or failing:
                 return None
             self._fired.add(deed)
         return deed
