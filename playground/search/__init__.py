@@ -7,7 +7,13 @@ for users' tests; nothing in the playground imports it by this name.
 from __future__ import annotations
 
 from importlib import import_module
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from playground.search.errors import SearchError
+    from playground.search.faults import Faults
+    from playground.search.result import Bounds, Progress, Result
+    from playground.session_search.library import search
 
 _HOMES = {
     "Bounds": "search.result",
@@ -18,7 +24,7 @@ _HOMES = {
     "search": "session_search.library",
 }
 
-__all__ = list(_HOMES)
+__all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
 
 
 def __getattr__(name: str) -> Any:
