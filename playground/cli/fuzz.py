@@ -116,4 +116,6 @@ def _print(result: FuzzResult, save: Path | None) -> None:
         shared.print_run(found.trace, found.sentences)
     else:
         say("This is already the case in the starting state.")
+    for hint in found.hints():
+        say(hint, hang=2)
     shared.print_saved(save)

@@ -50,6 +50,7 @@ class Check:
         self.behaviour = behaviour
         self.property = checked
         self.reads_nodes = self.reads_time = False
+        self.roles: set[type[Role]] = set()
         self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
         self.verdicts: dict[Hashable, bool] = {}
 
@@ -65,6 +66,15 @@ class Check:
                 self.verdicts.clear()
             self.verdicts[tuple(map(self._key, states))] = verdict
         return verdict
+
+    def stutters(self, before: Snapshot, after: Snapshot) -> bool:
+        """Whether a step changes nothing that the property reads.  Sessions skip such steps."""
+        old, new = _View(self, before), _View(self, after)
+        return (
+            not self.reads_time
+            and self._key(before._replace(bodies=after.bodies)) == self._key(after)
+            and all(old.parts(role) == new.parts(role) for role in self.roles)
+        )
 
     def _key(self, state: Snapshot) -> Hashable:
         return (
@@ -104,7 +114,7 @@ class Checker:
         pairs = enumerate(zip(before.bodies, after.bodies, strict=True))
         steps = {(i, old, new) for i, (old, new) in pairs if old != new}
         for check in self._global if steps <= self._local_steps else self.transitions:
-            if not check.holds(before, after):
+            if not (check.holds(before, after) or check.stutters(before, after)):
                 raise Violated(check.property)
         self._local_steps |= steps
 
@@ -118,13 +128,13 @@ class _View:
         self.tampered = state.tampered
 
     def all(self, role: type[R]) -> Sequence[R]:
-        return [node for node, _ in self._parts(role)]
+        return [node for node, _ in self.parts(role)]
 
     def up(self, role: type[R]) -> Sequence[R]:
-        return [node for node, down in self._parts(role) if not down]
+        return [node for node, down in self.parts(role) if not down]
 
     def correct(self, role: type[R]) -> Sequence[R]:
-        return [node for node, _ in self._parts(role) if node.pid not in self._state.corrupt]
+        return [node for node, _ in self.parts(role) if node.pid not in self._state.corrupt]
 
     def local_time(self, pid: Pid) -> Instant:
         self._check.reads_nodes = self._check.reads_time = True
@@ -152,7 +162,8 @@ class _View:
             network = network.put(envelope)
         return [(e.src, e.dst, e.message) for e in network if isinstance(e.message, messages.kind)]
 
-    def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
+    def parts(self, role: type[R]) -> list[tuple[R, bool]]:
         self._check.reads_nodes = True
+        self._check.roles.add(role)
         parts = self._check.behaviour.parts
         return [part for i, body in enumerate(self._state.bodies) for part in parts(i, body, role)]

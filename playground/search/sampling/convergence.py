@@ -64,12 +64,16 @@ def stall(run: Run, limits: Limits) -> Stall | None:
     adversary.ask_workload()
     excuses = _excuses(run)
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
+    general = [goal for goal in goals if goal.property.name not in limits.plan.workload_goals]
+    if limits.plan.inputs.exceeded_by(run.log):
+        goals = general
     if not (goals and _expects_progress(adversary)):
         return None
     faulty, rounds = tuple(run.log), []
     for report in _reports(run, limits):
         adversary.event(report)
-    missed = _settle(adversary, goals)
+    missed = settle(adversary, goals)
+    goals = [goal for goal in goals if goal in general or goal.property in missed]
     adversary.serial = SERIAL
     for attempt in range(1 + RETRIES):
         mark = len(run.log)
@@ -78,10 +82,11 @@ def stall(run: Run, limits: Limits) -> Stall | None:
                 adversary.request(request)
         if new := tuple(action for action in run.log[mark:] if isinstance(action, Ask)):
             rounds.append(new)
-            missed = [goal for goal in _settle(adversary, goals) if not attempt or goal in missed]
+            missed = [goal for goal in settle(adversary, goals) if not attempt or goal in missed]
         if not missed:
             return None
-    return Stall(missed[0], faulty, tuple(rounds))
+    retries = () if missed[0].name in limits.plan.workload_goals else tuple(rounds)
+    return Stall(missed[0], faulty, retries)
 
 
 def _excuses(run: Run) -> set[Excuse]:
@@ -148,7 +153,7 @@ def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
         yield from (Ask(pid, report) for pid in up for report in reports if type(report) is kind)
 
 
-def _settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
+def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     """Run with messages faster than timers, and return the goals that never held."""
     run = adversary.run
     missed, end, quiet = goals, len(run.log) + STEPS + len(run.network), 0

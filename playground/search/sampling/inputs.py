@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from random import Random
 from typing import Any, NamedTuple
 
-from playground.core import Ask
+from playground.core import Action, Ask
 from playground.protocol import Input, Pid
 
 
@@ -55,6 +56,13 @@ class Inputs:
     workload: tuple[Ask, ...]
     repeats: tuple[Request, ...] = ()
     others: tuple[Request, ...] = ()
+
+    def exceeded_by(self, actions: Iterable[Action]) -> bool:
+        """Whether these actions include a request beyond the workload."""
+        kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}
+        asks = (a for a in actions if isinstance(a, Ask) and type(a.input) in kinds)
+        planned = Counter((a.pid, each) for a in self.workload for each in (a.input, *a.then))
+        return not Counter((a.pid, a.input) for a in asks) <= planned
 
     def select(self, random: Random) -> list[Request]:
         """Choose the requests of one run.  Leaving kinds out lets the rest go deeper."""

@@ -61,6 +61,8 @@ class Limits:
 
     def _in_model(self, run: Run, action: Action) -> bool:
         match action:
+            case Ask(pid, _, then) if then and run.body(pid).program:
+                return False  # the client would abandon its remaining inputs, such as an unlock
             case Ask(pid, asked):
                 return self._may_ask(run, pid, asked)
             case Crash(pid):

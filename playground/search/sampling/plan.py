@@ -17,6 +17,7 @@ class Plan:
     perfect_detector  the oracle may suspect only crashed nodes
     traitors          the nodes that may be corrupted, each with its strategies, silence first
     forgeries         returns prepared lies for a set of traitors
+    workload_goals    names of the goals that are expected only in runs without further inputs
     """
 
     start: World
@@ -25,3 +26,4 @@ class Plan:
     perfect_detector: bool
     traitors: Mapping[Pid, Sequence[type[Role]]]
     forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
+    workload_goals: frozenset[str] = frozenset()

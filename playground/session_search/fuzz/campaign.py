@@ -91,6 +91,7 @@ def fuzz(
         workers=campaign.workers,
         faults=tuple(faults(campaign.fuzzer.limits)),
         checked=tuple(dict.fromkeys(p.name for p in plan.properties)),
+        workload_goals=tuple(sorted(plan.workload_goals)),
     )
 
 

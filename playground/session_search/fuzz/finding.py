@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from copy import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from playground.core import Action, CannotStep
@@ -19,6 +19,7 @@ from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, promised
 from playground.session_search.counterexample import follow, lines, told
 from playground.session_search.fuzz.liveness import is_dead_end, live_run
+from playground.text.english import listed
 
 SHRINK_STEPS = 300_000
 """Steps after which shrinking settles for what it has."""
@@ -31,6 +32,7 @@ class Finding:
     trace      commands that reproduce it; `sentences` has one for each
     minimal    shrinking ran to its end
     session    a copy of the fuzzed session, at the end of the trace
+    varied     the failure follows inputs beyond the workload
     """
 
     kind: Literal["safety", "dead_end", "no_progress"]
@@ -41,6 +43,7 @@ class Finding:
     sentences: tuple[str, ...]
     minimal: bool
     session: Session
+    varied: bool = False
 
     def headline(self) -> str:
         verbs = {"safety": "is violated", "dead_end": "can no longer be reached"}
@@ -54,6 +57,19 @@ class Finding:
         if self.kind == "no_progress":
             return "The run is inside the model. This is likely a bug, but not a proven dead end."
         return "The run is inside the model of this property, so this is a bug."
+
+    def hints(self) -> list[str]:
+        """Return what an author can do if the protocol was never meant to handle this run."""
+        hints, down = [], sorted(self.session.world.down)
+        if self.varied:
+            hints.append("The run has inputs beyond the workload; --ask restricts the inputs.")
+        if self.kind != "safety" and down:
+            name = self.property.name
+            hints.append(
+                f"If the goal may wait for {listed(down)} to recover, declare "
+                f'{name} = {name}.unless("permanent crash").'
+            )
+        return hints
 
 
 def scratch(session: Session) -> Session:
@@ -98,11 +114,12 @@ def confirmed(
     if failure.kind == "safety":
         with suppress(CannotStep):  # on links with a capacity, another order may be impossible
             shortest = shrinker.failing(reordered(runner.start, shortest)) or shortest
-        return _violation(scratch(session), failure.name, shortest, minimal)
+        violation = _violation(scratch(session), failure.name, shortest, minimal)
+        return replace(violation, varied=fuzzer.plan.inputs.exceeded_by(shortest))
     # The live schedule confirmed the first stall; it may get past a shorter one.
     for stall in reversed(stalls):
         if stall and (found := _stall(scratch(session), stall, minimal and stall is stalls[-1])):
-            return found
+            return replace(found, varied=fuzzer.plan.inputs.exceeded_by(stall.faulty))
     raise Mismatch(f"the run that missed {failure.name} cannot be replayed")
 
 

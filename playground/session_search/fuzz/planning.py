@@ -12,6 +12,7 @@ from playground.protocol import Pid, Property, System
 from playground.search.sampling.inputs import Inputs
 from playground.search.sampling.limits import Limits
 from playground.search.sampling.plan import Plan
+from playground.search.sampling.workload_goals import with_workload_goals
 from playground.search.start import narrowed
 from playground.session.live import needs_perfect_detector
 from playground.session.session import Session
@@ -64,7 +65,8 @@ def plan(session: Session, scope: Scope) -> Plan:
     perfect = (
         needs_perfect_detector(session.properties) or "synchrony" in world.rules.model.provides
     )
-    return Plan(start, properties, inputs, perfect, traitors, forgeries)
+    made = Plan(start, properties, inputs, perfect, traitors, forgeries)
+    return with_workload_goals(made) if scope.vary and not scope.properties else made
 
 
 def _properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:

@@ -29,7 +29,7 @@ class FuzzResult:
     stopped  why it stopped without a violation
     seconds  until then, or until the violation was found
     faults   the kinds that the model allows
-    checked  names of properties
+    checked  names of properties; `workload_goals` only in runs without further inputs
     """
 
     session: Session
@@ -41,6 +41,7 @@ class FuzzResult:
     workers: int
     faults: tuple[str, ...]
     checked: tuple[str, ...]
+    workload_goals: tuple[str, ...]
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, if there is one."""
@@ -53,7 +54,14 @@ class FuzzResult:
         if self.violation is None:
             return f"No violation found. {self.summary()}"
         steps = (f"  {n}. {line}" for n, line in enumerate(self.violation.trace, 1))
-        return "\n".join([self.violation.headline(), self.violation.assessment(), *steps])
+        return "\n".join(
+            [
+                self.violation.headline(),
+                self.violation.assessment(),
+                *steps,
+                *self.violation.hints(),
+            ]
+        )
 
     @property
     def unchecked(self) -> list[str]:
@@ -76,7 +84,12 @@ class FuzzResult:
             listed(self.checked) if self.checked else "only that no handler raises an exception"
         )
         skipped = [f"Not checked: {listed(self.unchecked)}."] if self.unchecked else []
-        return [f"Checked: {checked}.", *skipped]
+        limited = [
+            f"{name} was checked with the workload alone, because further requests break it even "
+            f"without faults. To see how, pass --property {name}."
+            for name in self.workload_goals
+        ]
+        return [f"Checked: {checked}.", *limited, *skipped]
 
     def report(self) -> dict[str, Any]:
         """Return the output of `playground fuzz --json`."""
@@ -91,6 +104,7 @@ class FuzzResult:
             "faults": list(self.faults),
             "checked": list(self.checked),
             "not_checked": self.unchecked,
+            "workload_goals": list(self.workload_goals),
             "violation": found
             and {
                 "property": found.property.name,

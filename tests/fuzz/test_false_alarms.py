@@ -1,0 +1,83 @@
+"""Correct protocols whose authors did not have the fuzzer in mind."""
+
+import pytest
+
+from playground.testing import fuzz, load
+
+STORE = '''"""Store: a server logs what its clients send while they hold a lock."""
+from playground.protocol import *
+
+class Lock(Input): value: str
+class Unlock(Input): pass
+class Put(Message): value: str
+class Ack(Message): pass
+class Locked(Decision): pass
+
+class Client(Role):
+    busy: bool = False
+
+    @upon(Lock)
+    def lock(self, value):
+        if not self.busy:
+            self.busy = True
+            self.send(Put(value), to="s")
+
+    @upon(Ack)
+    def locked(self, src): self.output(Locked())
+
+    @upon(Unlock)
+    def unlock(self): self.busy = False
+
+class Server(Role):
+    log: tuple[str, ...] = ()
+
+    @upon(Put)
+    def put(self, src, value):
+        self.log += (value,)
+        self.send(Ack(), to=src)
+
+def setup(): return [Server("s"), Client("c")]
+def model(nodes): return MODEL
+def workload(nodes): return [("c", Lock("a"), Unlock())]
+def log(system): return system.all(Server)[0].log
+'''
+STORED = "@eventually()\ndef stored(s): return log(s) == ('a',)"
+
+
+def store(folder, checked, model="Model()"):
+    (folder / "store.py").write_text(STORE.replace("MODEL", model) + checked, "utf-8")
+    return load(str(folder / "store.py"))
+
+
+@pytest.mark.parametrize("goal", [STORED, STORED.replace("log(s)", "log(s)[:1]")])
+def test_a_goal_about_the_workload_is_checked_with_the_workload_alone(tmp_path, goal):
+    protocol = store(tmp_path, goal)
+    result = fuzz(protocol, 1_000).check()
+    assert result.report()["workload_goals"] == ["stored"]
+    assert "--property stored" in result.coverage()[1]
+    named = fuzz(protocol, 1_000, properties=["stored"])
+    assert "inputs beyond the workload" in str(named)
+
+
+def test_a_fault_still_breaks_a_goal_about_the_workload(tmp_path):
+    found = fuzz(store(tmp_path, STORED, "Model(links=('lossy',))"), 2_000).violation
+    assert found.kind == "dead_end" and found.hints() == []
+    assert found.trace == ("ask c Lock value=a then Unlock", "drop Put c>s")
+
+
+def test_a_client_finishes_one_sequence_of_inputs_before_the_next(tmp_path):
+    idle = "@eventually(lasting=False)\ndef idle(s): return not s.all(Client)[0].busy"
+    assert fuzz(store(tmp_path, idle), 2_000).check().effort.liveness_checks > 10
+
+
+def test_a_step_property_skips_the_steps_of_other_roles(tmp_path):
+    grows = "@between()\ndef grows(a, b): return not log(a) or len(log(b)) > len(log(a))"
+    assert fuzz(store(tmp_path, grows), 300).violation is None
+
+
+def test_a_goal_that_waits_for_a_crashed_node_gets_a_hint(tmp_path):
+    model = "Model(crashes=1, recovery=False, among=Server)"
+    goal = "@eventually(lasting=False)\ndef stored(s): return bool(log(s))\n"
+    declaration = 'stored = stored.unless("permanent crash")'
+    assert declaration in str(fuzz(store(tmp_path, goal, model), 1_000))
+    assert fuzz(store(tmp_path, goal + declaration, model), 1_000).violation is None
