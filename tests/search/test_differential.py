@@ -106,3 +106,35 @@ def test_a_complete_search_misses_no_state_that_the_core_reaches(seeds):
     complete = {seed: runs for seed in seeds if (runs := missed(seed)) is not None}
     assert {seed: min(runs, key=len) for seed, runs in complete.items() if runs} == {}
     assert len(complete) > 0.7 * len(seeds)
+
+
+def sparse(system):
+    """Reads the layers only in some states, and never the observations."""
+    first, *rest = system.all(Actor)
+    return repr((first.value, first.disk and cells(system, ()), [n.disk for n in rest]))
+
+
+def missed_steps(seed):
+    """Return the runs whose last step the search never checked; None if it is not complete."""
+    start, faults, copies = generate(seed)
+    shown, random, runs = set(), Random(seed), []
+    steps = Property("steps", "between", lambda a, b: not shown.add((sparse(a), sparse(b))))
+    if not search(start, [steps], faults, Bounds(states=3_000), copies=copies).complete:
+        return None
+    for _ in range(40):
+        before = sparse(start)
+        for world, trace in reference_run(start, faults, copies, random):
+            after = sparse(world)
+            if before != after and (before, after) not in shown:
+                runs.append(trace)
+            before = after
+    return runs
+
+
+@pytest.mark.parametrize(
+    "seeds", [range(20), pytest.param(range(20, 150), marks=pytest.mark.slow)], ids=["few", "many"]
+)
+def test_a_complete_search_misses_no_step_that_the_core_takes(seeds):
+    complete = {seed: runs for seed in seeds if (runs := missed_steps(seed)) is not None}
+    assert {seed: min(runs, key=len) for seed, runs in complete.items() if runs} == {}
+    assert len(complete) > 0.7 * len(seeds)
