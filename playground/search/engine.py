@@ -52,6 +52,7 @@ def run(
     start = narrowed(start, properties)
     refuse_nonsense(start, faults, bounds, copies)
     behaviour = Behaviour(start)
+    pairs = any(p.kind == "between" for p in properties)
     # An overflow restarts the search.  Spare bits cost an integer little, but an array whole words.
     widths = Widths() if fast else Widths().wider("body").wider("ghost")
     clock = time.monotonic()
@@ -60,7 +61,7 @@ def run(
     unlike, interchanged = set[tuple[Pid, Pid]](), ""
     while True:
         try:
-            space = Space(behaviour, faults, exact, copies, widths)
+            space = Space(behaviour, faults, exact, copies, widths, pairs=pairs)
             names = None
             if symmetry:
                 names, interchanged = _symmetry(space, symmetry, unlike)

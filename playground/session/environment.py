@@ -7,7 +7,7 @@ from collections.abc import Generator, Sequence
 from playground import protocol
 from playground.core import Ask, Elapse, Fire, Tick, World
 from playground.protocol.detector import Oracle
-from playground.search.liveness.perfect_detector import truth
+from playground.search.liveness.perfect_detector import corrections
 from playground.session.history import History
 from playground.session.transitions import MessageAction, SessionAction
 
@@ -36,7 +36,7 @@ def unsubmitted(
             asks = [ask for ask in asks if type(ask.input) is not type(action.input)]
         if not asks or _is_fault(action):
             return []
-    return [*truth(history.state.world), *asks]  # a request may need a leader
+    return [*corrections(history.state.world), *asks]  # a request may need a leader
 
 
 def _is_fault(action: SessionAction) -> bool:

@@ -22,7 +22,7 @@ from playground.core import (
 from playground.core.monitor import Monitor
 from playground.core.step import started
 from playground.protocol import Map, Model, Property
-from playground.search.liveness.perfect_detector import truth
+from playground.search.liveness.perfect_detector import corrections
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, tell
@@ -401,7 +401,7 @@ class Session:
         while down != self.world.down:
             down = self.world.down
             self._choose()
-            for belief in truth(self.world):
+            for belief in corrections(self.world):
                 if belief.pid not in self.world.down:
                     self.history.do(belief)
                     self._choose()

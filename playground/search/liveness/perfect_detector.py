@@ -16,15 +16,14 @@ def beliefs(node: Role) -> dict[str, type[Oracle]]:
     return {kind.label: kind for kind in kinds if issubclass(kind, Oracle)}
 
 
-def truth(world: World) -> Iterator[Ask]:
-    """What an oracle that makes no mistakes would say now, as far as it is not believed yet: who is
-    down, who is not, and who leads: whom all follow, if it is up, else the first who is.  Only a
-    node that can be told who leads can lead: a client can't."""
+def corrections(world: World) -> Iterator[Ask]:
+    """Yield the reports of a perfect oracle that would change a node."""
     return (belief for belief in facts(world) if step(world, belief).nodes != world.nodes)
 
 
 def facts(world: World) -> Iterator[Ask]:
-    """All that it would say."""
+    """Yield all reports of a perfect oracle.  The leader is the node that all follow, if it is up,
+    or else the first live node that accepts leader reports."""
     up = [pid for pid in world.rules.pids if pid not in world.down]
     followed = {detector.leader for detector in world.up(Detector)}
     led = [pid for pid in up if Appoint in beliefs(world.nodes[pid]).values()]

@@ -12,7 +12,7 @@ from playground.search.packed.behaviour import Behaviour, Reaction
 
 def interrupted(
     behaviour: Behaviour, faults: Faults, i: int, body: int, action: Action, now: Instant | None,
-    *, every: bool = False, loses: bool = False,
+    *, every: bool = False, loses: bool = False, pairs: bool = False,
 ) -> Iterator[tuple[int, Reaction]]:  # fmt: skip
     """Yield the crash points of a step of node `i`, each with the reaction that it leaves.
 
@@ -21,14 +21,21 @@ def interrupted(
 
     every  also yield the redundant points
     loses  it matters that the step consumes its message
+    pairs  a property compares successive states, so a step that ends in a crash is not two steps
     """
     whole = behaviour.react(i, body, action, now)
     observed = whole.facts or whole.told or isinstance(action, Ask | Tick)
     crash = Crash(behaviour.pids[i])
+    # Unless the step writes to disk, or other nodes take it too, it looks like a plain crash.
+    joint = pairs and (
+        isinstance(action, Tick)
+        or _crashed(behaviour, i, body, now) != _crashed(behaviour, i, whole.body, now)
+    )
     for k in faults.points(whole.effects):
         # What a node sent in the round of its crash may be dropped anyway.
         inner = 0 < k < whole.effects and not isinstance(action, Tick)
         needed = every or inner or (loses and k == 0)
+        needed |= joint and (k > 0 or isinstance(action, Tick))
         if not (needed or observed):
             continue
         cut = behaviour.react(i, behaviour.fused(i, body, k), action, now)
@@ -49,6 +56,13 @@ def interrupted(
             ):
                 continue
         yield k, cut
+
+
+def _crashed(behaviour: Behaviour, i: int, body: int, now: Instant | None) -> int:
+    """Return the state that a crash leaves of this one."""
+    if behaviour.bodies[i][body].down:
+        return body
+    return behaviour.react(i, body, Crash(behaviour.pids[i]), now).body
 
 
 def _same(cut: Reaction, *steps: Reaction) -> bool:

@@ -57,6 +57,7 @@ class Space(Layout):
              can miss is left out: arrivals without effect, and losses (what is lost never arrives)
     patient  what arrives without effect, or never, is not left out: others wait for it, on a link
              that keeps its order, or at the end of a round; or a goal needs it
+    pairs    a property compares the states before and after each step
     """
 
     def __init__(
@@ -67,9 +68,11 @@ class Space(Layout):
         copies: bool = False,
         widths: Widths = Widths(),
         goal: bool = False,
+        pairs: bool = False,
     ) -> None:
         super().__init__(behaviour, faults, copies, widths, goal)
         self.exact = exact
+        self.pairs = pairs
         # Setting a crash point in advance takes a state for each, so their number must be bounded.
         self._presets = exact and faults.crash_points != EVERY_POINT
         self._parts: dict[tuple[int, int], _Parts] = {}
@@ -302,7 +305,7 @@ class Space(Layout):
         waits = self.counted or (self.patient and self._left(bits, "recoveries"))
         for k, cut in interrupted(
             self.behaviour, self.faults, i, number, action, self.time(bits),
-            every=self.exact, loses=waits and isinstance(action, Deliver),
+            every=self.exact, loses=waits and isinstance(action, Deliver), pairs=self.pairs,
         ):  # fmt: skip
             actions = (*before, Crash(self.pids[i], k), action)
             yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.told)

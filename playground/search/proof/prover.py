@@ -102,7 +102,8 @@ class Prover:
         faults = replace(searched.faults, drops=0, duplicates=0, forgeable=())
         if faults.forgeries and (searched.faults.duplicates or searched.copies or searched.at_once):
             faults = replace(faults, forgeries=None)  # one forgery may arrive several times
-        space = Space(Behaviour(searched.start, trusting=True), faults, widths=WIDE)
+        behaviour = Behaviour(searched.start, trusting=True)
+        space = Space(behaviour, faults, widths=WIDE, pairs=searched.pairs)
         kind = Rounds if space.rounds else Asynchronous
         return kind(space, self._properties, searched.forgeries, self._effort)
 
