@@ -5,6 +5,8 @@ import pytest
 from benchmarks.planted import HELD_OUT, TUNING
 from playground.cli.new import SCAFFOLD
 from playground.session_search.failing_run import FailingRun
+from playground.session_search.fuzz import campaign
+from playground.session_search.fuzz.planning import Scope
 from playground.session_search.job import Searcher, SearchTask
 from playground.session_search.search_report import walk
 from playground.session_search.snapshot import SessionSnapshot
@@ -109,3 +111,9 @@ def test_the_screen_fuzzes_from_a_partition_and_walks_the_counterexample():
 def test_the_planted_bugs_of_the_benchmark_still_apply(tmp_path):
     for bug in (*TUNING, *HELD_OUT):
         assert compile(bug.write(tmp_path).read_text("utf-8"), bug.name, "exec")
+
+
+def test_workers_share_the_budget_of_steps():
+    result = campaign.fuzz(played("paxos"), Scope(), campaign.Budget(600, steps=4_000, jobs=2))
+    assert (result.workers, result.stopped) == (2, "steps")
+    assert 4_000 <= result.effort.steps < 5_000

@@ -193,7 +193,7 @@ PINNED = {
     "paxos, fifo": (847, 2220, 847),
     "paxos, colocated": (33, 49, 29),
     "synod": (27, 45, 18),
-    "synod, crash": (130, 206, 51),
+    "synod, crash": (192, 313, 78),
     "2pc, loss and copies": (279, 700, 97),
     "2pc, crash": (1937, 4904, 1055),
     "flooding, crash": (648, 2215, 648),

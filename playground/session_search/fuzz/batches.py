@@ -47,10 +47,10 @@ class Task(NamedTuple):
 
 
 class Workers(NamedTuple):
-    """`submit` takes the number of a batch and the seconds that are left."""
+    """`submit` takes the number of a batch, and the seconds and steps that are left."""
 
     size: int
-    submit: Callable[[int, float], Task]
+    submit: Callable[[int, float, float], Task]
 
 
 def job(session: Session, scope: Scope) -> bytes:
@@ -59,17 +59,16 @@ def job(session: Session, scope: Scope) -> bytes:
         inner = pickle.dumps((SessionSnapshot.of(session), scope))
     except (pickle.PicklingError, AttributeError, TypeError, BadInput) as error:
         raise SearchError(f"this can't be sent to another process: {error}") from error
-    return pickle.dumps(
-        (loader(session.protocol), inner, time_ns())
-    )  # no worker reuses an old fuzzer
+    # The timestamp keeps a worker from reusing the fuzzer of an earlier job.
+    return pickle.dumps((loader(session.protocol), inner, time_ns()))
 
 
 @contextmanager
 def on_cores(sent: bytes, count: int) -> Iterator[Workers]:
     with get_context("spawn").Pool(count, _start_process) as pool:
 
-        def submit(number: int, seconds: float) -> Task:
-            pending = pool.apply_async(run_batch, (sent, number, seconds))
+        def submit(number: int, seconds: float, steps: float) -> Task:
+            pending = pool.apply_async(run_batch, (sent, number, seconds, steps))
             return Task(pending.ready, pending.get)
 
         yield Workers(count, submit)
@@ -81,19 +80,19 @@ def _start_process() -> None:
 
 
 def on_cluster(sent: bytes, cluster: Cluster) -> Workers:
-    def submit(number: int, seconds: float) -> Task:
-        future = cluster.submit(run_batch, sent, number, seconds)
+    def submit(number: int, seconds: float, steps: float) -> Task:
+        future = cluster.submit(run_batch, sent, number, seconds, steps)
         return Task(future.done, partial(cluster.result, future))
 
     return Workers(len(cluster.workers), submit)
 
 
-def run_batch(sent: bytes, number: int, seconds: float) -> bytes:
+def run_batch(sent: bytes, number: int, seconds: float, steps: float) -> bytes:
     """The entry point of a worker."""
     deadline, tally = monotonic() + seconds, Tally()
 
     def poll() -> None:
-        if monotonic() > deadline:
+        if monotonic() > deadline or max(tally.effort.steps, tally.effort.runs) >= steps:
             raise Stopped
 
     with _BUSY, suppress(Stopped), no_garbage():

@@ -15,7 +15,7 @@ from playground.catalog.cluster_search import reached
 from playground.core import Heal
 from playground.search.errors import SearchError, Stopped
 from playground.search.exhaustive.breadth_first import no_garbage
-from playground.search.sampling.fuzzer import Effort, Tally
+from playground.search.sampling.fuzzer import LATER_BATCHES, Effort, Tally
 from playground.session.session import Session
 from playground.session_search.find import in_a_sentence
 from playground.session_search.fuzz import batches
@@ -165,6 +165,11 @@ class _Campaign:
             self.stopped = "steps"
         return self.stopped != "interrupt"
 
+    def _steps_left(self, running: int) -> float:
+        """Return the budget that remains if this many running batches take their full size."""
+        effort, (size, _) = self.tally.effort, LATER_BATCHES
+        return self._budget.steps - max(effort.steps, effort.runs) - running * size
+
     def _spread(self, workers: batches.Workers) -> None:
         self.workers = workers.size
         tasks: dict[int, batches.Task] = {}
@@ -176,9 +181,9 @@ class _Campaign:
                 if tallies[number].found("safety"):
                     decisive = min(decisive, number)
             if not self._is_spent(self.tally) and decisive == inf:
-                while len(tasks) < workers.size:
-                    number = next(self._numbers)
-                    tasks[number] = workers.submit(number, self._budget.seconds - self.seconds)
+                while len(tasks) < workers.size and (steps := self._steps_left(len(tasks))) > 0:
+                    number, seconds = next(self._numbers), self._budget.seconds - self.seconds
+                    tasks[number] = workers.submit(number, seconds, steps)
             elif all(number > decisive for number in tasks):
                 break
             sleep(PAUSE)
