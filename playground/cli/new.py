@@ -54,7 +54,7 @@ def command(
         say(f"Made {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
         say(f"playground explain {_typed(path)}", indent=2)
         say(f"playground simulate {_typed(path)} --runs 100 --schedule random --loss 0.2", indent=2)
-        say(f"playground fuzz {_typed(path)} --time 3", indent=2)
+        say(f"playground fuzz {_typed(path)} --steps 2000", indent=2)
         say(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
     else:
         _write({path: _scenario(path, of)})

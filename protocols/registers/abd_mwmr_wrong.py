@@ -45,8 +45,8 @@ class ForgetsTime(Writer):
 
 @breaks(
     "atomic",
-    search="--set writers=1 --set readers=2 --ask 'w1 Write value=A' --ask 'r1 Read' "
-    "--ask 'r2 Read' --timers 0 --walks 100000 --seed 14",
+    search="--set writers=1 --set readers=2 --ask 'w1 Write value=A' --ask 'r1 Read then Read' "
+    "--timers 0 --walks 100000",
 )
 class NoWriteBack(Reader):
     """The reader does not wait until what it returns is written back."""

@@ -61,5 +61,5 @@ def test_what_it_suggests_to_try_works(cli: Cli, folder: Path) -> None:
         for line in made.out.splitlines()
         if line.startswith("  playground")
     ]
-    assert len(suggested) == 4
+    assert len(suggested) == 5
     assert [cli(*words).status for words in suggested] == [0, 0, 0, 0]
