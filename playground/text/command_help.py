@@ -57,6 +57,7 @@ SCREEN: tuple[tuple[str, str], ...] = (
         "search agreement crashes=1",
         "search for a violation: of a property or, without a name, of any",
     ),
+    ("fuzz", "look for a bug in random runs with faults"),
     ("reach chosen", "find the shortest way to a goal"),
     ("way p1.phase == done", "find the shortest way to a condition"),
     ("show duel", "find a short way to something worth seeing"),

@@ -178,7 +178,7 @@ def test_a_picture_is_utf_8_whatever_the_terminal_is() -> None:
         ("playground play consensus/px_due", {"consensus/px_duel", "consensus/px_duel_ends"}),
         ("playground explain two_g", {"two_generals"}),
         ("playground grade --challenge al", {"alone_at_dawn"}),
-        ("playground simulate paxos --schedule ", {"fifo", "random", "rounds"}),
+        ("playground simulate paxos --schedule ", {"fifo", "live", "random", "rounds"}),
         ("playground export px_duel --to s", {"svg", "shiviz"}),
         ("playground new ", {"protocol", "scenario"}),
         ("playground check ./play", {"./playground/"}),

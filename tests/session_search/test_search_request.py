@@ -25,7 +25,9 @@ from playground.text.errors import BadInput
 from tests.helpers import played, session
 
 LIMITS = st.dictionaries(
-    st.sampled_from([b for b in BOUNDS if b not in ("drifts", "horizon", "traitors", "forgeries")]),
+    st.sampled_from(
+        [b for b in BOUNDS if b not in ("drifts", "horizon", "traitors", "forgeries", "seed")]
+    ),
     st.integers(0, 10**9 - 1),
 )
 

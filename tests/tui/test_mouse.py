@@ -152,6 +152,7 @@ async def test_a_click_on_the_heading_of_a_lecture_offers_its_actions() -> None:
         await d.pilot.click(Heading)
         await d.pilot.pause()
         assert d.where == "HelpScreen" and d.step == 0
+        await d.press(*"leav")  # the list is longer than the screen
         await click_word(d, "leave", d.app.screen)
         assert d.where == "Play"
 

@@ -30,7 +30,7 @@ NAMES = (
     ("x>y", "{z}", "1,2", "a=b", "(c)", "p|q"),
     ("IF", "action", "down", "in_flight"),
 )
-SEARCHES = ("search", "reach", "until")
+SEARCHES = ("search", "fuzz", "reach", "until")
 FAULTS = ("crash", "recover", "cut", "heal", "corrupt", "forge")
 named = pytest.mark.parametrize("names", NAMES, ids=" ".join)
 
