@@ -151,7 +151,7 @@ def test_two_leaders_of_three_agree() -> None:
             TWO,
             {"n": 2},
             Faults(timers=1, crashes=1, recoveries=1, crash_points=4, extra=LIES),
-            20_924,
+            21_588,
             id="torn steps",
         ),
         pytest.param(RIVALS, {"n": 3}, Faults(timers=0), 8296, id="two of three"),

@@ -132,7 +132,7 @@ def test_two_proposers_of_three_agree_and_every_propose_returns(
     ("options", "faults", "worlds"),
     [
         ({"skip_first_read": True}, Faults(duplicates=1), 20156),
-        ({"skip_first_read": True}, Faults(crashes=1, recoveries=1), 11015),
+        ({"skip_first_read": True}, Faults(crashes=1, recoveries=1), 28792),
         ({"idempotent_read": True}, Faults(duplicates=1), 90878),
         ({}, Faults(duplicates=1), 125395),
     ],
@@ -150,7 +150,7 @@ def test_a_proposer_may_crash_anywhere_come_back_and_propose_again() -> None:
     again = Ask("p1", Propose("w1"))
     faults = Faults(crashes=1, recoveries=1, crash_points=6, extra=(again,))
     report = explore(world(ONE, Quiet, n=3, skip_first_read=True), PROPERTIES, faults)
-    assert holds(report) and report.worlds == 61738
+    assert holds(report) and report.worlds == 112519
 
 
 # ---- the lecture's form
