@@ -123,13 +123,17 @@ class Server(Role):
         """How long is that?  Where there are no clocks nobody knows."""
         return Instant(0)
 
+    def log_end(self) -> Slot:
+        """The index of the last entry."""
+        return len(self.log)
+
     def term_at(self, index: Slot) -> Term:
         return self.log[index][0] if index else 0
 
     def last(self) -> tuple[Term, Slot]:
         """Of two logs the one is more up to date whose last entry has the higher term; if they have
         the same, the longer one."""
-        return self.term_at(len(self.log)), len(self.log)
+        return self.term_at(self.log_end()), self.log_end()
 
     def members(self) -> frozenset[Pid]:
         """The last change of the group in the log counts, committed or not."""
@@ -203,7 +207,7 @@ class Server(Role):
         if self.is_majority(self.votes):
             self.state, self.leader = "leader", self.pid
             self.votes, self.reads, self.heir = frozenset(), Map(), None
-            self.next_index = Map(dict.fromkeys(self.others(), len(self.log) + 1))
+            self.next_index = Map(dict.fromkeys(self.others(), self.log_end() + 1))
             self.match_index = Map()
             first: tuple[Command, ...] = (None,) if self.noop else ()
             commands, self.waiting = (*first, *self.waiting), ()
@@ -237,7 +241,7 @@ class Server(Role):
     def write(self, commands: Iterable[Command]) -> None:
         """Append entries to your own log, and have the others do the same."""
         for command in commands:
-            self.log |= {len(self.log) + 1: (self.term, command)}
+            self.log |= {self.log_end() + 1: (self.term, command)}
         self.replicate()
         self.commit_what_many_have()
 
@@ -250,8 +254,8 @@ class Server(Role):
             self.set_timer(Beat(), after=self.patience() / 2)
 
     def replicate_to(self, pid: Pid) -> None:
-        index = self.next_index.get(pid, len(self.log) + 1)
-        entries = tuple(self.log[i] for i in range(index, len(self.log) + 1))
+        index = self.next_index.get(pid, self.log_end() + 1)
+        entries = tuple(self.log[i] for i in range(index, self.log_end() + 1))
         prev_term = self.term_at(index - 1)
         self.send(
             AppendEntries(self.term, index - 1, prev_term, entries, self.commit_index), to=pid
@@ -268,8 +272,8 @@ class Server(Role):
         success, match = False, 0
         if term == self.term:
             self.follow(src)
-            success = prev_index <= len(self.log) and self.term_at(prev_index) == prev_term
-            match = min(prev_index - 1, len(self.log))
+            success = prev_index <= self.log_end() and self.term_at(prev_index) == prev_term
+            match = min(prev_index - 1, self.log_end())
         if success:
             self.store(prev_index, entries)
             match = prev_index + len(entries)
@@ -285,7 +289,7 @@ class Server(Role):
     def store(self, prev_index: Slot, entries: tuple[Entry, ...]) -> None:
         """Cut your log only where an entry differs: the message may be older than what follows."""
         for index, entry in enumerate(entries, start=prev_index + 1):
-            if index > len(self.log) or self.term_at(index) != entry[0]:
+            if index > self.log_end() or self.term_at(index) != entry[0]:
                 self.log = Map((i, e) for i, e in self.log.items() if i < index) | {index: entry}
 
     @upon(Appended)
@@ -306,7 +310,7 @@ class Server(Role):
     def commit_what_many_have(self) -> None:
         """An entry of this term that is in the logs of a majority is committed, and with it all
         before it.  An older one is not, however many have it (5.4.2)."""
-        for index in range(len(self.log), self.commit_index, -1):
+        for index in range(self.log_end(), self.commit_index, -1):
             if self.is_stored(index) and self.term_at(index) == self.term:
                 self.commit(index)
                 self.leave()
@@ -365,7 +369,7 @@ class Server(Role):
             self.hand_over()
 
     def hand_over(self) -> None:
-        if self.heir is not None and self.match_index.get(self.heir, 0) == len(self.log):
+        if self.heir is not None and self.match_index.get(self.heir, 0) == self.log_end():
             self.send(TimeoutNow(self.term), to=self.heir)
 
     @upon(TimeoutNow)
@@ -394,7 +398,7 @@ class Server(Role):
         return self.term_at(self.commit_index) == self.term and not self.is_changing()
 
     def is_changing(self) -> bool:
-        open_entries = [self.log[i] for i in range(self.commit_index + 1, len(self.log) + 1)]
+        open_entries = [self.log[i] for i in range(self.commit_index + 1, self.log_end() + 1)]
         return any(isinstance(command, Members) for _, command in open_entries)
 
     def leave(self) -> None:
@@ -409,7 +413,7 @@ class Server(Role):
             f"{self.state if leads or self.pid in members else 'non-member'} · term {self.term}",
             leads=leads,
             log=as_log(self.log.values(), _entry_label),
-            commit=f"{self.commit_index} of {len(self.log)}",
+            commit=f"{self.commit_index} of {self.log_end()}",
             leader=f"{votes} votes" if self.state.endswith("candidate") else self.leader,
             voted_for=self.voted_for,
         )

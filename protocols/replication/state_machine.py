@@ -34,6 +34,7 @@ from playground.protocol.display import Pane, as_list, as_pairs, label_as, layer
 from playground.protocol.logs import Command, Committed, Confirm, Confirmed, Slot, Submit
 from playground.protocol.roles import stack
 from playground.protocol.services import OBJECTS, Call, Executed, Kind, Returned, Value, applied
+from protocols.replication import raft_snapshots
 
 
 # fmt: off
@@ -188,6 +189,8 @@ def setup(
         raise ValueError("a service needs at least one client and one replica")
     if len(order) != n or not all(Submit in log.handlers for log in order.values()):
         raise ValueError(f"{order.protocol} is not a log of {n} servers")
+    if any(isinstance(log, raft_snapshots.Server) for log in order.values()):
+        raise ValueError(f"{order.protocol} discards commands that replicas need; use raft")
     role = Replica if reads == "logged" else Reader
     if reads == "confirmed" and not all(Confirm in part.handlers for part in order.values()):
         raise ValueError(f"{order.protocol} confirms no reads")

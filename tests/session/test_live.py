@@ -26,6 +26,8 @@ def isolate(run, pid):
     ("protocol", "setup", "field", "first", "second"),
     [
         ("raft", {}, "term", 1, 2),
+        ("raft_snapshots", {}, "term", 1, 2),
+        ("raft_joint", {"spare": 0}, "term", 1, 2),
         ("raft", {"n": 5, "prevote": True}, "term", 1, 2),
         ("raft_lease", {}, "term", 1, 2),
         ("viewstamped_replication", {"n": 5}, "view", 0, 1),
@@ -47,6 +49,8 @@ def test_a_leader_stays_until_it_is_cut_off_and_then_its_successor_stays(
     ("protocol", "setup", "leader", "ask"),
     [
         ("raft", {"n": 5}, "p1", SUBMIT),
+        ("raft_snapshots", {"n": 5}, "p1", SUBMIT),
+        ("raft_joint", {"n": 5}, "p1", SUBMIT),
         ("multi_paxos", {"n": 5}, "p1", SUBMIT),
         ("paxos_primary", {"n": 5}, "p1", SUBMIT),
         ("viewstamped_replication", {"n": 5}, "p1", SUBMIT),

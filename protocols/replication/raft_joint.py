@@ -1,0 +1,234 @@
+"""Raft with joint consensus: any number of servers join and leave in one membership change.
+
+Promise  Raft's guarantees hold while the cluster moves from a configuration C_old to any other,
+         C_new, even one with no server in common.  Commands are committed throughout.
+Model    As in Raft.  Progress needs a majority of every configuration in use, so a change to a
+         smaller one lowers the number of crashes that the cluster tolerates.
+Why      Servers cannot all switch at once, and a majority of C_old need not overlap one of C_new.
+         So the leader first appends C_old,new, under which elections and commits need a majority
+         of each.  Once that entry is committed, no server without it can be elected, and the
+         leader appends C_new.  At no time can both configurations decide alone.  A server uses the
+         latest configuration in its log, committed or not.
+Compare  Plain raft adds or removes one server at a time, with one entry each.  Two details differ
+         from the paper.  Pre-vote, instead of a minimum election timeout, keeps removed servers
+         from deposing the leader.  New servers vote at once, without first catching up as
+         non-voting members, so commits may wait until they have the log.
+Roles    As in Raft with `prevote`.  `ChangeMembers` names the new configuration, and is forwarded
+         to the leader; like a command, it may be lost or repeated.  It is refused during another
+         change.  `AddServer` and `RemoveServer` also use joint consensus.  A leader outside C_new
+         steps down when C_new is committed.  Other removed servers never receive C_new, and ask
+         for pre-votes in vain until they are shut down.
+Cost     Two entries: 2 messages for each follower in C_old,new, then 2 for each follower in C_new.
+         Bringing the log of a new server up to date takes at least 2 more.
+Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
+         version, 2014), section 6 and figures 10 and 11; Ongaro's thesis (2014), 4.3 and 9.6.
+"""
+
+from collections.abc import Iterable
+
+from playground.protocol import Ask, Clash, Input, Message, Nodes, Output, Pid, System, Verdict
+from playground.protocol import always, eventually, majority, pids, upon
+from playground.protocol.display import Pane, as_list, label_as, tally
+from playground.protocol.logs import Submit
+from playground.protocol.replies import answers, carries
+from protocols.replication import raft
+from protocols.replication.raft import Careful, Members
+
+
+class Joint(Members):
+    """The entry C_old,new, in which `servers` is C_new."""
+
+    old: frozenset[Pid]
+
+
+@carries("servers")
+class ChangeMembers(Input):
+    """Make these servers the configuration."""
+
+    servers: frozenset[Pid]
+
+
+@answers(ChangeMembers, text="committed", same="servers", anywhere=True)
+class MembersChanged(Output):
+    """C_new is committed, so servers outside it can be shut down."""
+
+    servers: frozenset[Pid]
+
+
+@answers(ChangeMembers, text="refused: {reason}", same="servers", anywhere=True, refusal=True)
+class ChangeRefused(Output):
+    """The change was not started."""
+
+    servers: frozenset[Pid]
+    reason: str
+
+
+# fmt: off
+class ForwardChange(Message): servers: frozenset[Pid]
+# fmt: on
+
+
+class Server(Careful):
+    """A Raft server that changes the configuration in two phases."""
+
+    requested: frozenset[Pid] = frozenset()  # a change that waits for an established leader
+
+    # ---- quorums
+
+    def configurations(self) -> tuple[frozenset[Pid], ...]:
+        """C_old and C_new during joint consensus; otherwise the one current configuration."""
+        for _, entry in reversed([*self.log.values()]):
+            if isinstance(entry, Members):
+                return (entry.old, entry.servers) if isinstance(entry, Joint) else (entry.servers,)
+        return (self.founders,)
+
+    def is_joint(self) -> bool:
+        return len(self.configurations()) == 2
+
+    def members(self) -> frozenset[Pid]:
+        """Entries go to the servers of both configurations, and any of them may lead."""
+        return frozenset().union(*self.configurations())
+
+    def is_majority(self, servers: Iterable[Pid]) -> bool:
+        """Elections and commits need a separate majority of each configuration."""
+        return _is_quorum(frozenset(servers), *self.configurations())
+
+    # ---- the two phases (figure 11)
+
+    def change(self, servers: frozenset[Pid]) -> None:
+        """Phase 1: append C_old,new."""
+        if self.state == "leader" and servers and self.may_change():
+            self.write([Joint(servers, self.members())])
+
+    def commit_what_many_have(self) -> None:
+        """Phase 2: once C_old,new is committed, append C_new.  A new leader resumes here too."""
+        was_changing = self.is_changing()
+        super().commit_what_many_have()
+        if self.is_joint() and self.may_change():
+            self.write([Members(self.configurations()[-1])])
+        elif was_changing and not self.is_changing():
+            self.output(MembersChanged(self.members()))
+        self.serve_change()
+
+    # ---- requests
+
+    @upon(ChangeMembers)
+    def request_change(self, servers: frozenset[Pid]) -> None:
+        """Accept one request at a time."""
+        if not servers:
+            self.output(ChangeRefused(servers, "no servers"))
+        elif self.leader is None and not self.may_campaign():
+            self.output(ChangeRefused(servers, "not a member"))
+        elif self.requested and self.requested != servers:
+            self.output(ChangeRefused(servers, "change in progress"))
+        else:
+            self.requested = servers
+            self.serve_change()
+
+    @upon(ForwardChange)
+    def take_change(self, src: Pid, servers: frozenset[Pid]) -> None:
+        if self.state == "leader":
+            self.request_change(servers)
+
+    def serve(self) -> None:
+        super().serve()
+        self.serve_change()
+
+    def serve_change(self) -> None:
+        """Forward the request.  A leader handles it once an entry of its term is committed."""
+        established = self.term_at(self.commit_index) == self.term
+        if not self.requested or self.leader is None:
+            return
+        if self.state != "leader":
+            self.send(ForwardChange(self.requested), to=self.leader)
+            self.requested = frozenset()
+        elif established:
+            servers, self.requested = self.requested, frozenset()
+            self.start_change(servers)
+
+    def start_change(self, servers: frozenset[Pid]) -> None:
+        """A repeated request appends nothing, and is answered when C_new is committed."""
+        if servers == self.configurations()[-1]:
+            if self.may_change():
+                self.output(MembersChanged(servers))
+        elif self.may_change():
+            self.change(servers)
+        else:
+            self.output(ChangeRefused(servers, "change in progress"))
+
+    def __pane__(self) -> Pane:
+        groups = self.configurations()
+        votes = " ".join(tally(self.votes & group, majority([*group])) for group in groups)
+        pane = super().__pane__()
+        return pane.plus(
+            config=as_list(sorted(groups[0])),
+            new=as_list(sorted(groups[1])) if self.is_joint() else None,
+            leader=votes if self.state.endswith("candidate") else self.leader,
+        ).only("log", "config", "new", "commit", "leader")
+
+
+def _is_quorum(servers: frozenset[Pid], *configurations: frozenset[Pid]) -> bool:
+    return all(len(servers & group) >= majority([*group]) for group in configurations)
+
+
+label_as(Joint, "joint · {old} to {servers}")
+label_as(ChangeMembers, "{servers}")
+label_as(ForwardChange, "{servers}")
+label_as(MembersChanged, "{servers}")
+label_as(ChangeRefused, "{reason} · {servers}")
+
+
+def setup(n: int = 3, spare: int = 2) -> Nodes:
+    """The first configuration p1.. pn, and `spare` servers that may join."""
+    if n < 1 or spare < 0:
+        raise ValueError("n must be at least 1, and spare at least 0")
+    p = pids("p", n + spare)
+    return [Server(pid, frozenset(p[:n]), True) for pid in p]
+
+
+model = raft.model
+forgeries = raft.forgeries
+
+
+def workload(nodes: Nodes) -> list[Ask]:
+    """Commit a command, and replace the first servers with the spare ones."""
+    n = next(len(node.founders) for node in nodes if isinstance(node, Server))
+    return [("p1", Submit("A")), ("p1", ChangeMembers(frozenset(s.pid for s in nodes[-n:])))]
+
+
+same_log = raft.same_log
+validity = raft.validity
+no_gaps = raft.no_gaps
+fresh = raft.fresh
+one_leader_per_term = raft.one_leader_per_term
+log_matching = raft.log_matching
+leaders_have_it_all = raft.leaders_have_it_all
+committed = raft.committed
+logs_by_slot = raft.logs_by_slot
+
+
+@always()
+def joint_before_new(system: System) -> Verdict:
+    """A log holds C_new only after a C_old,new that majorities of C_old and of C_new store."""
+    servers = system.all(Server)
+    for server in servers:
+        old, holders = server.founders, frozenset[Pid]()
+        for index, (term, entry) in server.log.items():
+            if isinstance(entry, Joint):
+                holders = frozenset(s.pid for s in servers if s.log.get(index) == (term, entry))
+            elif isinstance(entry, Members):
+                if not _is_quorum(holders, old, entry.servers):
+                    early = "before both majorities store C_old,new"
+                    return Clash(f"{server.pid} has C_new in slot {index} {early}")
+                old, holders = entry.servers, frozenset()
+    return True
+
+
+@eventually(lasting=False)
+def reconfigured(system: System) -> Verdict:
+    """All running members use the same single configuration, and no change is open."""
+    servers = system.up(Server)
+    group = max(servers, key=lambda server: server.last()).members() if servers else frozenset()
+    up = [server for server in servers if server.pid in group]
+    settled = not any(server.requested or server.is_changing() for server in up)
+    return settled and {server.configurations() for server in up} == {(group,)}
