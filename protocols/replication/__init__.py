@@ -6,4 +6,5 @@ viewstamped_replication and raft get the same from other rules, and raft_lease r
 any of these logs stands a state_machine.
 
 raft_snapshots adds log compaction to Raft, and raft_joint adds arbitrary membership changes.
+zab, the log of ZooKeeper, also preserves the order in which each primary broadcasts.
 """
