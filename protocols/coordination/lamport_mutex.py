@@ -132,8 +132,8 @@ def in_order(system: System) -> Verdict:
         if p.phase in ("inside", "waiting") and p.pid not in p.requests:
             return Clash(f"{p.pid} has lost its own request")
     inside = [(p.requests[p.pid], p.pid) for p in processes if p.phase == "inside"]
-    waiting = [(p.requests[p.pid], p.pid) for p in processes if p.phase == "waiting"]
-    return all(one < other for one in inside for other in waiting)
+    requests = [(p.requests[p.pid], p.pid) for p in processes if p.phase != "out"]
+    return all(one == min(requests) for one in inside)
 
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
