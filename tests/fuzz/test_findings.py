@@ -92,6 +92,10 @@ def test_the_workload_of_dynamo_needs_no_reader():
     assert fuzz(load("dynamo"), 200, setup={"readers": 0}).violation is None
 
 
+def test_a_suspected_node_counts_towards_the_crash_bound():
+    assert fuzz(load("group_membership"), 2_000, setup={"n": 3}).violation is None
+
+
 def test_an_unknown_excuse_is_refused():
     with pytest.raises(ValueError, match="permanent crash"):
         load("paxos").property("decided").unless("rain")

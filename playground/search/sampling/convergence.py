@@ -118,6 +118,8 @@ def _expects_progress(adversary: Adversary) -> bool:
     crashed = {
         action.pid for action in run.log if isinstance(action, Crash)
     } | limits.plan.start.down
+    asked = (action.input for action in run.log if isinstance(action, Ask))
+    crashed |= {each.who for each in asked if isinstance(each, Accuse)}  # they may be excluded
     if len((crashed | run.corrupt) & limits.counted) > run.model.crashes + limits.byzantine:
         return False
     clients = {ask.pid for ask in inputs.workload} | {request.pid for request in inputs.repeats}
