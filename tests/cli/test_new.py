@@ -62,4 +62,4 @@ def test_what_it_suggests_to_try_works(cli: Cli, folder: Path) -> None:
         if line.startswith("  playground")
     ]
     assert len(suggested) == 5
-    assert [cli(*words).status for words in suggested] == [0, 0, 0, 0]
+    assert [cli(*words).status for words in suggested] == [0] * 5
