@@ -19,6 +19,8 @@ Roles    p1, p2, .. store, and each serves the clients beside it by `Put` and `G
          missed.  c1, c2, .. are clients that may move (`Move`) from one replica to another.  They
          carry the vector time of what they have seen, and a replica that has seen less makes them
          wait.
+Limits   Replicas do not relay writes.  If a writer crashes after reaching only some replicas, the
+         others miss that write, and hold back all that depend on it, until the writer recovers.
 Cost     n-1 messages and 1 disk write for a write, and no delay for the client; nothing for a read.
          Each of the others needs 1 delay and 1 disk write.  A client that moves pays 2 messages and
          2 delays for each operation, and waits for what it has seen elsewhere.

@@ -11,6 +11,8 @@ Why      Deposits may come in any order, and none of them can make another opera
          All judge it by these and by what the log has told before, and so come to the same result.
 Roles    p1, p2, .. keep the account over `order`, any log that servers share.  `Again` repeats what
          may have got lost.
+Limits   Only the server that took a deposit retransmits it.  If it crashes, balances may differ
+         until it recovers, or until a server that knows the deposit handles another payment.
 Cost     2(n-1) messages to pay in, and no delay for the client; nothing to look at the balance.  To
          pay out costs what the log costs.
 Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent when Necessary"
@@ -173,6 +175,8 @@ def setup(
     n: int = 3, patience: Instant = Instant(20), order: Layers = Layers("replication/multi_paxos")
 ) -> Nodes:
     """Servers p1.. over a log that they share."""
+    if patience < 0:
+        raise ValueError("patience must not be negative")
     if len(order) != n or not all(Submit in log.handlers for log in order.values()):
         raise ValueError(f"{order.protocol} is not a log of {n} servers")
     return [Server(pid, tuple(order), patience, log) for pid, log in order.items()]

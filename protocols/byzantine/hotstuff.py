@@ -337,6 +337,8 @@ def setup(
     f: int = 1, clients: int = 1, object: Kind = "register", patience: Instant = Instant(10)
 ) -> Nodes:
     """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
+    if patience < 0:
+        raise ValueError("patience must not be negative")
     if f < 1 or clients < 1:
         raise ValueError("f and the number of clients must be at least 1")
     r = tuple(f"r{i}" for i in range(3 * f + 1))

@@ -563,6 +563,8 @@ def setup(
     """Clients c1.. of an object, and replicas r0.. that are prepared for f liars: 3f+1 of them, if
     n does not say otherwise.  They run so many versions of the program, A, B, ..; each its own, if
     there are 0."""
+    if patience < 0:
+        raise ValueError("patience must not be negative")
     if f < 1 or clients < 1 or period < 1 or min(n, versions) < 0:
         raise ValueError("f, the number of clients and the period must be at least 1")
     r = tuple(f"r{i}" for i in range(n or 3 * f + 1))

@@ -216,7 +216,7 @@ def setup(
     patience: Instant = Instant(10),
 ) -> Nodes:
     """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
-    replicas = tuple(r.pid for r in pbft.setup(f, 0, clients, object, period)[clients:])
+    replicas = tuple(r.pid for r in pbft.setup(f, 0, clients, object, period, patience)[clients:])
     return [
         *(Client(c, object, replicas, f, patience) for c in pids("c", clients)),
         *(Replica(r, replicas, f, object, period, patience, "A") for r in replicas),

@@ -17,6 +17,8 @@ Options  presume: what a coordinator answers without a record, and so what it ne
          acknowledged.  "nothing" logs everything; "abort" saves the records and acks of an abort;
          "commit" saves the acks of a commit, for one more record before it asks anybody.  A
          ReadOnly participant leaves after phase 1.  An operator may overrule it (Heuristic).
+Limits   With presume=abort, an abort is sent only once.  A participant that loses both PREPARE and
+         the abort stays undecided until `LocalAbort`, which stands for its own timeout.
 Forms    ask c Begin: the coordinator asks everybody, 3N messages and 3 delays, then N acks.
          ask p1 Begin (Lamport and Gray): p1 prepares, and its own Prepared message starts the
          coordinator: 3N-1 messages, 4 delays.  With colocated=true the coordinator is on p1's node:

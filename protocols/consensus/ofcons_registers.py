@@ -15,7 +15,8 @@ Why      Write first, and then read: of two processes at least one sees the othe
 Cost     2 writes, and 2(n-1) reads, as a process knows its own register.
 Model    Asynchronous; any number of processes crash, for good: it takes no majority.  With
          `memory=registers/abd_regular` the registers are simulated by messages, and the majority is
-         back.  Regular registers are enough.
+         back.  Regular registers are enough.  Safe ones are not: a read that overlaps a write may
+         miss a ballot, so `kind=safe` gives up agreement.
 Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alpha of indulgent
          consensus" (2007); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
@@ -27,7 +28,7 @@ from playground.protocol import System, Verdict, consensus, eventually, layers, 
 from playground.protocol import pids, ranked, showpiece, upon
 from playground.protocol.consensus import Decided, Propose, Value
 from playground.protocol.display import Pane, describe, label_as, phrase, subscript, tally
-from playground.protocol.memory import client_of, hosts, register_of
+from playground.protocol.memory import Host, client_of, hosts, register_of
 from playground.protocol.model import Link
 from playground.protocol.pictures import Cell, Table, picture
 from playground.protocol.registers import Read, Returned, Write, Written
@@ -144,7 +145,9 @@ def setup(
 
 def model(nodes: Nodes) -> Model:
     """Any number may crash, as far as the registers allow that."""
-    return Model(links=LINKS, crashes=len(nodes), recovery=False)
+    kinds = {getattr(node.cell, "kind", None) for node in nodes if isinstance(node, Host)}
+    gives_up = ("agreement", "irrevocable") if "safe" in kinds else ()
+    return Model(links=LINKS, crashes=len(nodes), recovery=False, gives_up=gives_up)
 
 
 def workload(nodes: Nodes) -> list[Ask]:

@@ -106,6 +106,8 @@ def setup(
 ) -> Nodes:
     """Processes p1 to pn over a detector and the hardened Synod.  `backoff` is how long a leader
     waits after an abort, where there is time; the last three are Synod's own options."""
+    if backoff < 0:
+        raise ValueError("backoff must not be negative")
     below = synod.setup(n, "hardened", skip_first_read, idempotent_read, jump)
     for ofcons in below:
         oracle = omega.get(ofcons.pid)

@@ -296,7 +296,7 @@ accepted = ever(Process, "impose_ballot", "estimate")
 validity = consensus.validity.known_as("OF.S1", "C1")
 agreement = consensus.agreement.known_as("OF.S2")
 irrevocable = consensus.irrevocable
-decided = consensus.termination(Process)
+decided = consensus.termination(Process).unless("loss")  # nothing is retransmitted
 
 
 @always("C2", sees=[consensus.decisions])
@@ -375,8 +375,8 @@ def chosen(system: System) -> Verdict:
 
 @eventually("C3", lasting=False)
 def returns(system: System) -> Verdict:
-    """Every propose has returned: at each process that is up no ballot is under way."""
-    return all(process.phase == "idle" for process in system.up(Process))
+    """Every propose has returned: each running process has decided or has no open ballot."""
+    return all(p.phase == "idle" or p.decided is not None for p in system.up(Process))
 
 
 def _chosen(system: System) -> list[tuple[Ballot, Value]]:

@@ -18,6 +18,8 @@ Use      Whatever stays true once it is true can be seen in it: a deadlock, the 
          other.
 Links    With carried=true the messages travel by a reliable transport, so that the same protocol
          works over links that lose, duplicate and reorder.
+Limits   A snapshot is named after its initiator, so each node can start only one.  A second
+         `Snapshot` at the same node is ignored; start the next one at another node.
 Cost     n(n-1) markers, one for each channel; 2 delays.
 Source   Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed
          Systems" (1985).

@@ -12,7 +12,7 @@ Why      This is how real systems do it: assume that delays are bounded, with se
 Roles    p1.. pn, all alike.  `Check` is when a beat counts as missed; after `retries` missed beats
          in a row a process is suspected.  With `tuned` the timeout is the mean of the last gaps
          between beats plus four times their deviation, but at least `grain`, as TCP tunes its
-         timer.
+         timer.  When a suspect turns out to be alive, tuning restarts from `timeout`.
 Cost     n(n-1) messages for each period.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Jacobson,
          "Congestion Avoidance and Control" (1988), for the tuning.
@@ -118,6 +118,8 @@ class Tuned(Process):
             if src in self.heard:
                 gaps = (*self.gaps.get(src, ()), now - self.heard[src])
                 self.gaps |= {src: gaps[-WINDOW:]}
+            else:  # a timeout below the period would never measure a gap again
+                self.gaps = self.gaps.without(src)
             self.heard |= {src: now}
         super().hear(src, incarnation, seq)
 

@@ -110,7 +110,7 @@ class Bank(Role):
         return tx in dict(self.ledger) or tx in self.refused
 
     def book(self, tx: Number, amount: int) -> None:
-        if amount > self.balance:
+        if not 0 <= amount <= self.balance:
             self.refused |= {tx}
         else:
             self.balance -= amount

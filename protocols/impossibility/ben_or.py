@@ -153,6 +153,8 @@ def setup(n: int = 3, f: int = 1, coin: Luck = "random", rounds: int | None = No
     """n processes p1.., of which f may crash.  coin: who knows no better tosses one (random), takes
     the other value (other), or stays with its own (keep).  After so many `rounds` all give up,
     which makes a search finite."""
+    if rounds is not None and rounds < 0:
+        raise ValueError("rounds must not be negative")
     if not 0 <= 2 * f < n:
         raise ValueError(f"of n = {n} processes, less than half may crash, not f = {f}")
     p = pids("p", n)

@@ -109,6 +109,8 @@ label_as(M, "#{k} · {plan}")
 def setup(K: int = 3, tA: int | None = None, tB: int | None = None, copies: int = 1) -> Nodes:
     """Generals A and B exchange K messages, the last one in so many copies.  A attacks if it got
     message tA or a later one, B if it got tB or a later one; None is the natural threshold."""
+    if min(tA or 0, tB or 0) < 0:
+        raise ValueError("tA and tB must not be negative")
     if K < 1 or copies < 1:
         raise ValueError("the generals need at least one message, and one copy of it")
     highest = {"A": K - K % 2, "B": K - 1 + K % 2}  # A gets the even messages, B the odd ones

@@ -149,6 +149,8 @@ def setup(
     others: Plan = "faithful",
 ) -> Nodes:
     """Actors p1 to pn that all meet each other `cycles` times, and the plans of p1 and the rest."""
+    if min(b, c, D) < 0:
+        raise ValueError("b, c and D must not be negative")
     if n < 4 or n % 2 or cycles < 1 or every < 1:
         raise ValueError("n must be even and at least 4, and cycles and every at least 1")
     actors = pids("p", n)

@@ -15,6 +15,8 @@ Why      Every slot is an instance of consensus.  Its first phase (READ, GATHER)
 Roles    p1, p2, .. accept, learn, and follow whom `omega` names: you say who that is, unless you
          put a detector there.  `Submit` gives a server a command, which it passes on to the leader.
          `Retry` repeats what got no answer; if a ballot was refused, the leader bids higher.
+Limits   An idle leader does not notice a higher ballot.  If it missed what a rival committed, it
+         catches up with the next command.
 Cost     For each command 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader
          knows, and 1 disk write at each server.  A change of leader takes 2(n-1) messages and 2
          delays, and 3(n-1) messages for each slot that was still open.
@@ -324,6 +326,8 @@ def setup(
 ) -> Nodes:
     """Servers p1.. over a detector that names a leader, which opens at most `window` slots at once,
     or as many as it likes.  With `skip_first_read`, p1 imposes at once in its first ballot."""
+    if patience < 0:
+        raise ValueError("patience must not be negative")
     if n < 1 or window < 0:
         raise ValueError("a log needs at least one server, and a window of 0 or more slots")
     p = pids("p", n)

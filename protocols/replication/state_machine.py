@@ -185,6 +185,8 @@ def setup(
     patience: Instant = Instant(20),
 ) -> Nodes:
     """Clients c1.., and replicas p1.. over a log that they share."""
+    if patience < 0:
+        raise ValueError("patience must not be negative")
     if clients < 1 or n < 1:
         raise ValueError("a service needs at least one client and one replica")
     if len(order) != n or not all(Submit in log.handlers for log in order.values()):

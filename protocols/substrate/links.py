@@ -106,5 +106,5 @@ def at_most_once(system: System) -> Verdict:
 in_order = transports.in_order.known_as(
     "fifo", needs=TRUST | {"fifo", "reliable links", "no duplication"}
 )
-delivered = transports.delivered
+delivered = transports.delivered.unless("loss")  # a raw link does not retransmit
 traffic = transports.traffic

@@ -176,6 +176,8 @@ def setup(
 ) -> Nodes:
     """Nodes p1.. pn; `patience` is how long one waits for an acknowledgement, where there is
     time."""
+    if numbers < 0 or patience < 0:
+        raise ValueError("numbers and patience must not be negative")
     least = 2 * window if selective else window + 1
     if n < 2 or window < 1 or 0 < numbers < least:
         raise ValueError(f"it takes 2 ends and a window, and for this one at least {least} numbers")
