@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from playground.core import Ask, Fire, Tick, World, step
+from playground.core import Ask, Elapse, Fire, Tick, World, step
+from playground.core.enabled import until_due
 from playground.protocol import Input, Pid, Property, Timer
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
@@ -99,8 +100,17 @@ def _when_quiet(state: State) -> SessionAction | None:
     if state.world.rules.model.timing == "async":
         return _earliest(state, ripe(state))
     action = when_idle(state)
+    if isinstance(action, Fire) and _stops_time(state, action) and (by := until_due(state.world)):
+        return Elapse(by)
     over = isinstance(action, Tick) and not state.world.timers
     return None if over and step(state.world, Tick()) == state.world else action
+
+
+def _stops_time(state: State, fire: Fire) -> bool:
+    """Does this timer keep firing at one instant?  A layer written without clocks sets timers that
+    are always due, and a failure detector below it would never time out."""
+    fired = state.fired.get((fire.pid, fire.timer), 0)
+    return state.world.time is not None and fired > state.clock.elapsed + len(state.world.nodes)
 
 
 def _is_backlog(state: State, key: int) -> bool:

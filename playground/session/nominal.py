@@ -41,6 +41,7 @@ class NominalClock(Record):
     started  timers started so far
     step     the step at which a timer last fired
     keys     messages sent before that step
+    elapsed  the step at which real time last passed, in a model with clocks
     hinted   whether a handler has called `restart_timer`
     """
 
@@ -49,6 +50,7 @@ class NominalClock(Record):
     running: PersistentMap[tuple[Pid, Timer], Countdown] = PersistentMap()
     step: int = 0
     keys: int = 0
+    elapsed: int = 0
     hinted: bool = False
 
     def fired(self, pid: Pid, timer: Timer, step: int, keys: int) -> NominalClock:

@@ -166,6 +166,8 @@ def _keep_time(before: State, action: Action, step: Step, after: State) -> State
     clock = before.clock
     if isinstance(action, Fire):
         clock = clock.fired(action.pid, action.timer, after.step, before.keys)
+    elif isinstance(action, Elapse):
+        clock = replace(clock, elapsed=after.step)
     clock = clock.after(step.node_steps, (depth.delays for depth in after.depths.values()))
     if after.world.down is not before.world.down:
         clock = clock.without(after.world.down)

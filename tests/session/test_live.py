@@ -149,6 +149,12 @@ def setup():
     assert values(run, "over") == {True}
 
 
+def test_timers_without_a_delay_do_not_stop_the_clocks():
+    setup = {"omega": "detectors/omega", "patience": 0}
+    run = played("multi_paxos", "run live 20", "cut {p1} | {p2,p3}", RUN, setup=setup)
+    assert run.world.nodes["p3"].leader == "p2" and not run.outside()
+
+
 def test_a_live_simulation_of_raft_holds_one_election():
     summary = simulate(Plan(load("raft"), policy="live"))
     assert summary.cost()["messages"]["RequestVote"] == 2
