@@ -34,7 +34,7 @@ FONT = "ui-monospace, 'Cascadia Mono', Menlo, Consolas, 'DejaVu Sans Mono', mono
 class Picture(NamedTuple):
     """`keys` are pressed one after the other; one that begins with ":" is a line that is typed.
 
-    `scenario` may be a comparison or protocol.  `shows` is what the text around the picture says of it.
+    `scenario` may be a comparison or protocol.  `shows` is what the surrounding text describes.
     """
 
     name: str

@@ -215,10 +215,11 @@ def test_a_detector_that_is_given_time_suspects_who_is_down(protocol: str) -> No
     assert hunt(start, quarry).result.complete
 
 
+@pytest.mark.slow
 def test_what_is_lost_with_a_crash_can_put_a_goal_out_of_reach() -> None:
     """Synod sends once, so two crashes in the middle of a reply are enough; played, it is so."""
     start = session("consensus/synod_ofcons")
-    quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2, bounds=QUICK)
+    quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2)
     found = hunt(start, quarry)
     assert found.result.violation is not None and found.outside == ()
     for line in found.trace:

@@ -66,7 +66,7 @@ class Corpus:
                 self._steps.add(feature, saved)
                 if self._features.truncates(change):
                     self._truncations.add((feature, shape), saved)
-            if conflict := self._features.of_conflict(run):
+            if (conflict := self._features.of_conflict(run)) is not None:
                 self._conflicts.add(conflict, saved)
             run.changes.clear()
 
