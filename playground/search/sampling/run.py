@@ -235,7 +235,12 @@ class Run:
             raise
 
     def has_effect(self, action: Action, *before: Action) -> bool:
-        pid = node_of(action)
+        if isinstance(action, Tick):
+            up = (pid for pid in self.pids if pid not in self.down)
+            return bool(self.network) or any(self._affects(pid, action) for pid in up)
+        return self._affects(node_of(action), action, *before)
+
+    def _affects(self, pid: Pid, action: Action, *before: Action) -> bool:
         done = self.reaction(pid, action, *before)
         changed = done.body != self.bodies[self.runner.index[pid]]
         return bool(changed or done.effects or done.facts or done.told)

@@ -129,6 +129,8 @@ class Uniform:
             return self._inject(action)
         if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
             return False
+        if isinstance(action, Tick) and not run.has_effect(action):
+            return False  # else a finished run would spend all its steps on empty rounds
         self._apply(action)
         return True
 
