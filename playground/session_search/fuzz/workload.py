@@ -31,7 +31,7 @@ def varied(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -
             request = Request(pid, tuple(domains.like(i, pid) for i in (ask.input, *ask.then)))
             if request not in repeats:
                 repeats.append(request)
-    others = []
+    others = [other for request in repeats if (other := _other_keys(request)) != request]
     for pid, node in nodes.items():
         used = {t.kind for request in repeats if request.pid == pid for t in request.templates}
         for kind in node.handlers:
@@ -40,6 +40,19 @@ def varied(session: Session, workload: Sequence[Ask], examples: Sequence[Ask]) -
         if Call in used:
             repeats += [Request(pid, (template,)) for template in _queries(node)]
     return Inputs(tuple(workload), tuple(repeats), tuple(others))
+
+
+def _other_keys(request: Request) -> Request:
+    """Spread a request over more keys, which a store may place on other nodes."""
+
+    def spread(template: Template) -> Template:
+        match template.fields.get("key"):
+            case [str(key)] if fields_of(template.kind)["key"] is str:
+                keys = [key, f"{key}1", f"{key}2"]
+                return Template(template.kind, {**template.fields, "key": keys})
+        return template
+
+    return Request(request.pid, tuple(map(spread, request.templates)))
 
 
 def _is_request(kind: type[Input]) -> bool:
