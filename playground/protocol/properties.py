@@ -64,7 +64,8 @@ Excuse = Literal["crash", "permanent crash", "loss", "suspicion", "traitor"]
 class Property:
     """A named property.
 
-    ids      its names in the sheet; each is understood wherever the name is
+    label    its name in the literature, such as "Leader Completeness"; for display only
+    ids      short codes, such as "PX.S1", that are accepted wherever the name is
     sees     the observations that its check reads
     needs    the assumptions it depends on: broken without leaving any of them, it is a bug
     lasting  of a goal: once reached it must stay so; else it may open again, as "everybody who is
@@ -84,6 +85,7 @@ class Property:
     lasting: bool = True
     each: type[Role] | None = None
     excuses: frozenset[Excuse] = frozenset()  # see `unless`
+    label: str = ""
 
     def __post_init__(self) -> None:
         """Warns of what is no assumption: nobody can leave it, so the property does not need it."""
@@ -95,9 +97,12 @@ class Property:
             near = get_close_matches(strange, EVERYTHING, 1) or [", ".join(sorted(EVERYTHING))]
             warn(f"{self.name} needs {strange!r}, and there is only {near[0]}", stacklevel=4)
 
-    def known_as(self, *ids: str, needs: Iterable[Assumption] | None = None) -> Property:
-        """The same property under a protocol's own ids."""
-        return replace(self, ids=ids, needs=self.needs if needs is None else frozenset(needs))
+    def known_as(
+        self, *ids: str, needs: Iterable[Assumption] | None = None, label: str = ""
+    ) -> Property:
+        """Return the same property with a protocol's own ids, assumptions or label."""
+        needed = self.needs if needs is None else frozenset(needs)
+        return replace(self, ids=ids, needs=needed, label=label or self.label)
 
     def unless(self, *excuses: Excuse) -> Property:
         """Return the same goal, which the fuzzer does not expect after any of these faults."""
@@ -173,14 +178,16 @@ def _decorator(
         needs: Iterable[Assumption] = default,
         lasting: bool = True,
         each: type[Role] | None = None,
+        label: str = "",
     ) -> Callable[[Callable[..., Verdict]], Property]:
         if not all(isinstance(i, str) for i in ids):
             raise TypeError(f"@{kind} needs parentheses, as in @{kind}()")
 
         def make(check: Callable[..., Verdict]) -> Property:
             doc = cleandoc(check.__doc__ or "")
+            name, needed = check.__name__, frozenset(needs)
             return Property(
-                check.__name__, kind, check, ids, tuple(sees), frozenset(needs), doc, lasting, each
+                name, kind, check, ids, tuple(sees), needed, doc, lasting, each, label=label
             )
 
         return make
@@ -199,7 +206,9 @@ eventually = _decorator("eventually", EVERYTHING)
 """`@eventually("PX.L1")`: a goal.  Once reached it must stay so, unless `lasting=False`."""
 
 
-def never_changes(role: type[Role], field: str, *ids: str, unset: Any = None) -> Property:
+def never_changes(
+    role: type[Role], field: str, *ids: str, unset: Any = None, label: str = ""
+) -> Property:
     """Once it is set, the field keeps its value, also across a crash and a recovery."""
 
     def check(old: Role, new: Role) -> Verdict:
@@ -209,10 +218,12 @@ def never_changes(role: type[Role], field: str, *ids: str, unset: Any = None) ->
         return True
 
     doc = f"{role.__name__}.{field} never changes once it is set."
-    return Property(f"{field}_never_changes", "between", check, ids, doc=doc, each=role)
+    return Property(
+        f"{field}_never_changes", "between", check, ids, doc=doc, each=role, label=label
+    )
 
 
-def monotone(role: type[Role], field: str, *ids: str) -> Property:
+def monotone(role: type[Role], field: str, *ids: str, label: str = "") -> Property:
     """The field never decreases, also across a crash and a recovery."""
 
     def check(old: Role, new: Role) -> Verdict:
@@ -220,7 +231,7 @@ def monotone(role: type[Role], field: str, *ids: str) -> Property:
         return now >= was or Clash(f"{old.pid}.{field} fell from {was} to {now}")
 
     doc = f"{role.__name__}.{field} never decreases."
-    return Property(f"{field}_monotone", "between", check, ids, doc=doc, each=role)
+    return Property(f"{field}_monotone", "between", check, ids, doc=doc, each=role, label=label)
 
 
 def at_most_one(verb: str, facts: Iterable[tuple[Pid, Any]]) -> Verdict:
