@@ -34,7 +34,7 @@ bench: $(VENV)/.dev ## speed, as ratios to a floor measured in the same run
 	"$(BIN)/python" -m benchmarks $(ARGS)
 
 docs: $(VENV)/.dev ## tables and pictures in docs/, made again by running the playground
-	"$(BIN)/python" -m docs
+	"$(BIN)/python" -m docs.generate
 
 clean: ## remove .venv and all caches
 	rm -rf .venv .coverage* .hypothesis .import_linter_cache .mypy_cache .pytest_cache .ruff_cache build dist \

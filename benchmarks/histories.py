@@ -11,11 +11,11 @@ from collections.abc import Hashable, Iterator
 from typing import Any
 
 from benchmarks.measure import Figure, paired
-from playground.formats.edn import read
-from playground.formats.places import Source
 from playground.histories.history import History
 from playground.histories.linear import linearizable
 from playground.histories.objects import CasRegister, KeyValue, Sequential
+from playground.recordings.edn import read
+from playground.recordings.places import Source
 from tests.histories.histories import broken, cas_calls, kv_calls, simulated
 
 TARGETS = {"cas 170, 5 processes": (50, 300)} | {

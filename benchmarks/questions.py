@@ -7,7 +7,7 @@ from time import process_time
 
 from benchmarks.measure import Figure
 from benchmarks.search import floor
-from docs.bugs import report_of
+from docs.generate.bugs import report_of
 
 QUESTIONS = {
     "ABD with two readers": (

@@ -172,7 +172,7 @@ def bare() -> None:
 def gossip(flights: int, events: int) -> None:
     """The play screen, with so many messages in flight and so many events behind it."""
     from playground.catalog import catalog
-    from playground.scripts.journal import Journal
+    from playground.journal.journal import Journal
     from playground.session.session import Session
     from playground.tui.app import Playground
     from playground.tui.session.open_session import OpenSession

@@ -10,8 +10,6 @@ from typing import Any, NamedTuple
 from playground.catalog import catalog
 from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Map, Pid
-from playground.scripts import simulate as simulation
-from playground.scripts.simulate import Plan, Policy, Summary
 from playground.search import Bounds, Faults, Result
 from playground.session.schedule import Odds
 from playground.session.session import Session
@@ -21,6 +19,8 @@ from playground.session_search.fuzz import campaign
 from playground.session_search.fuzz.planning import Scope
 from playground.session_search.fuzz.result import FuzzResult
 from playground.session_search.library import search
+from playground.simulation import simulate as simulation
+from playground.simulation.simulate import Plan, Policy, Summary
 from playground.text.errors import BadInput
 
 __all__ = [

@@ -12,9 +12,9 @@ import pytest
 
 from playground.catalog import courses, scenarios
 from playground.catalog.scenario import load
+from playground.lecture.notes import notes_at
+from playground.lecture.place import LecturePlace
 from playground.scripts.expectations import compare
-from playground.scripts.lecture_notes import notes_at
-from playground.scripts.lecture_place import LecturePlace
 from playground.scripts.playback import Playback
 from playground.text.styled_text import plain
 from playground.text.terms import TERMS

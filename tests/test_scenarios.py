@@ -24,7 +24,7 @@ def test_it_teaches_plays_as_it_states_reads_well_and_can_be_saved(
 ) -> None:
     """One test, as there are hundreds of scenarios: each is played once, and once more as saved."""
     one = Playback(load_scenario(scenarios.find(name)))
-    assert one.scenario.lesson and one.scenario.seeds
+    assert one.scenario.lesson
     assert all(step.say or step.ask for step in one.scenario.step)
 
     status = tell(one)

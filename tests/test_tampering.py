@@ -5,11 +5,11 @@ import pytest
 from playground.catalog.catalog import load, names
 from playground.core import Envelope, Forge
 from playground.scripts.report import event
-from playground.scripts.simulate import workload
 from playground.search import Faults, search
 from playground.session_search.find import hunt
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
+from playground.simulation.simulate import workload
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json

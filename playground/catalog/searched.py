@@ -1,4 +1,4 @@
-"""What a search of each packaged protocol has covered: `python -m docs.bounds` writes that down."""
+"""The bounds within which each bundled protocol was searched, from `protocols/searched.toml`."""
 
 from __future__ import annotations
 

@@ -44,7 +44,7 @@ def _validate(name: str) -> None:
     if not comparisons.exists(name):
         file = opened(name).file
         if file.scenario.challenge is not None:
-            from playground.session_search.grading import Task
+            from playground.grading.challenge import Task
 
             Task(file)
         return

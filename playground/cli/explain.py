@@ -21,8 +21,8 @@ Protocol = Annotated[
 def command(protocol: Protocol, as_json: JSON = False) -> None:
     """Show the page of a protocol: promise, model, messages, properties, costs, bugs and code."""
     from playground.catalog.catalog import load
-    from playground.scripts.page import page
-    from playground.scripts.page_text import markdown
+    from playground.explain.page import page
+    from playground.explain.page_text import markdown
 
     found = page(load(protocol))
     if as_json:

@@ -17,7 +17,7 @@ from playground.catalog import comparisons
 from playground.cli import names
 from playground.cli.out import error, is_terminal
 from playground.cli.play import Until, opened, result
-from playground.formats.recognition import is_export
+from playground.exports.recognition import is_export
 from playground.text.errors import BadInput, unknown
 from playground.text.writing import protect, write_text
 
@@ -90,7 +90,7 @@ def as_json(wanted: Exported) -> str:
 def as_text(wanted: Exported) -> str:
     """The space-time diagram, as it stands on the screen; below those of a comparison what they
     have come to."""
-    from playground.formats.drawing import as_text
+    from playground.exports.drawing import as_text
     from playground.text.styled_text import visible
 
     if not wanted.compared:
@@ -115,42 +115,42 @@ def _verdicts(lanes: SideBySide) -> str:
 
 def as_svg(wanted: Exported) -> str:
     """The space-time diagram, with slanting arrows."""
-    from playground.formats.drawing import below_each_other
+    from playground.exports.drawing import below_each_other
 
     return below_each_other(wanted.sessions())
 
 
 def as_mermaid(wanted: Exported) -> str:
     """A sequence diagram, for GitHub and wikis."""
-    from playground.formats.mermaid import as_mermaid
+    from playground.exports.mermaid import as_mermaid
 
     return as_mermaid(wanted.playback.session, wanted.title)
 
 
 def as_shiviz(wanted: Exported) -> str:
     """A log with vector clocks, for ShiViz."""
-    from playground.formats.shiviz import as_shiviz
+    from playground.exports.shiviz import as_shiviz
 
     return as_shiviz(wanted.playback.session)
 
 
 def as_cast(wanted: Exported) -> str:
     """A recording of narration and diagram, for asciinema."""
-    from playground.formats.cast import as_cast
+    from playground.exports.cast import as_cast
 
     return as_cast(opened(wanted.name), wanted.until)
 
 
 def as_itf(wanted: Exported) -> str:
     """All states, in the trace format of Apalache and Quint."""
-    from playground.formats.states import as_itf
+    from playground.exports.states import as_itf
 
     return as_itf(wanted.playback.session, wanted.title)
 
 
 def as_tla(wanted: Exported) -> str:
     """All states, as a TLA+ module, which has to be called as its file."""
-    from playground.formats.states import as_tla
+    from playground.exports.states import as_tla
 
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
@@ -161,7 +161,7 @@ def as_tla(wanted: Exported) -> str:
 
 def as_jepsen(wanted: Exported) -> str:
     """The reads and writes, as a history of Jepsen."""
-    from playground.formats.operations import as_jepsen
+    from playground.exports.operations import as_jepsen
 
     return as_jepsen(wanted.playback.session)
 

@@ -18,7 +18,7 @@ from playground.text.english import quantity
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.gradebook.rows import Row
+    from playground.grading.rows import Row
 
 Files = Annotated[
     list[str] | None,
@@ -55,9 +55,9 @@ def command(
 
     Exits with 0 if all are solved, with 1 if some are not, and with 2 on bad input.
     """
-    from playground.gradebook import grader, rows
-    from playground.gradebook.submissions import collect, student
-    from playground.gradebook.worker import Limits
+    from playground.grading import grader, rows
+    from playground.grading.submissions import collect, student
+    from playground.grading.worker import Limits
 
     if as_json and as_csv:
         raise BadInput("--json and --csv exclude each other; choose one")

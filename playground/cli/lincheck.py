@@ -124,10 +124,10 @@ def command(
 
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import tell
-    from playground.formats.hints import hints
-    from playground.formats.jepsen import load
     from playground.histories.errors import BadHistory
     from playground.histories.guarantees import judged as judge
+    from playground.recordings.hints import hints
+    from playground.recordings.jepsen import load
     from playground.text.errors import unknown
 
     if not time > 0:  # the shell's "nan" is a number, too

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.formats.edn import Keyword, Symbol
-from playground.formats.jepsen import Recording
 from playground.histories.history import UNKNOWN, Judgement, Operation
 from playground.histories.linear import Linearity
+from playground.recordings.edn import Keyword, Symbol
+from playground.recordings.jepsen import Recording
 from playground.values import Map, text
 
 

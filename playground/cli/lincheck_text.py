@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from playground.cli.lincheck_json import native
 from playground.cli.out import say, shown
-from playground.formats.jepsen import Recording
 from playground.histories.guarantees import GUARANTEES
 from playground.histories.history import Judgement
 from playground.histories.linear import Linearity
+from playground.recordings.jepsen import Recording
 from playground.views.intervals import drawn, relevant
 
 DRAWN = 24

@@ -38,7 +38,7 @@ def command(
 def _path(what: str) -> Path:
     from platformdirs import user_data_path, user_log_path
 
-    from playground.catalog.config import config_path, themes_path
+    from playground.config import config_path, themes_path
 
     match what:
         case "config":

@@ -108,7 +108,7 @@ def _scenario(path: Path, protocol: str) -> str:
 
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump
-    from playground.scripts.outline import outline
+    from playground.simulation.outline import outline
 
     scenario = outline(load(protocol))
     scenario.title = path.stem.replace("_", " ").capitalize()

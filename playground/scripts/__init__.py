@@ -1,1 +1,1 @@
-"""Playback of scenarios, expectations, saving, the journal, and reports on whole runs."""
+"""Scenario playback: steps, expectations, conditions, saving and reports."""

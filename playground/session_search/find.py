@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Any
 
-from playground.catalog.cluster_search import reached, search_on
 from playground.catalog.scenario import Scenario
 from playground.core import (
     Action,
@@ -31,6 +30,7 @@ from playground.search.result import Bounds, Progress, Result, Violation
 from playground.search.valency import Valence, valency
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, promised
+from playground.session_search.cluster_search import reached, search_on
 from playground.session_search.counterexample import follow, lines, scenario, told
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.search_options import SearchOptions

@@ -19,8 +19,8 @@ from typing import Annotated, Any, Literal, NamedTuple, Union, get_args, get_ori
 from playground.core import Envelope
 from playground.protocol import Map, Message, Pid, Role, Signed
 from playground.protocol.roles import one_of_many, stack
-from playground.scripts.simulate import workload
 from playground.session.session import Session
+from playground.simulation.simulate import workload
 from playground.text.commands import AskCommand, Command, FinishCommand, RunCommand
 from playground.text.errors import BadInput
 from playground.text.grammar import parse

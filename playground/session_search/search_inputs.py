@@ -6,8 +6,8 @@ from collections.abc import Iterable
 
 from playground.core import Ask
 from playground.scripts.playback import Playback
-from playground.scripts.simulate import workload
 from playground.session.session import Session
+from playground.simulation.simulate import workload
 from playground.text import commands as c
 from playground.text.grammar import parse
 

@@ -14,7 +14,7 @@ from textual.command import Provider
 from textual.screen import Screen
 
 from playground.catalog import comparisons, courses
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.text.errors import BadInput
 from playground.text.styled_text import visible
 from playground.tui.base_app import BaseApp
@@ -25,8 +25,8 @@ from playground.tui.widgets.lines import LOOKS
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
     from playground.catalog.course import CoursePlace
-    from playground.scripts import journal, last_session
-    from playground.scripts.journal import Resumed
+    from playground.journal import journal, last_session
+    from playground.journal.journal import Resumed
     from playground.session.long_run import LongTask
     from playground.side_by_side import compare as lanes
     from playground.side_by_side.compare import SideBySide
@@ -45,8 +45,8 @@ if TYPE_CHECKING:
     from playground.tui.session.open_session import OpenSession
 else:
     lanes = later("playground.side_by_side.compare")
-    journal = later("playground.scripts.journal")
-    last_session = later("playground.scripts.last_session")
+    journal = later("playground.journal.journal")
+    last_session = later("playground.journal.last_session")
     compare = later("playground.tui.screens.compare")
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")

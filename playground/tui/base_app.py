@@ -19,7 +19,7 @@ from platformdirs import user_log_path
 from textual.app import App, SystemCommand
 from textual.screen import Screen
 
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.text.styled_text import visible
 from playground.tui.keys.actions import REMAPPED
 from playground.tui.keys.keymap import keymap

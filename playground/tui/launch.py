@@ -6,9 +6,9 @@ import sys
 from io import TextIOWrapper
 from typing import TYPE_CHECKING, Any, Literal
 
+from playground import config as config_file
 from playground.catalog import comparisons, courses
-from playground.catalog import config as config_file
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.tui.app import Playground, last_left, side_by_side
 from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import later
@@ -16,7 +16,7 @@ from playground.tui.themes import themes
 
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
-    from playground.scripts.journal import Resumed
+    from playground.journal.journal import Resumed
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, notes

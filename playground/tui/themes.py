@@ -9,7 +9,7 @@ import msgspec
 from textual.color import Color, ColorParseError
 from textual.theme import Theme
 
-from playground.catalog.config import Config, ThemeFile, theme_files, wrong
+from playground.config import Config, ThemeFile, theme_files, wrong
 from playground.text.errors import unknown
 
 DEFAULT = "playground"

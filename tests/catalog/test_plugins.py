@@ -13,7 +13,7 @@ from playground.catalog.catalog import load
 from playground.catalog.course import load as load_course
 from playground.catalog.scenario import load as load_scenario
 from playground.cli.scaffold import echo
-from playground.scripts.page import page
+from playground.explain.page import page
 from playground.scripts.playback import Playback
 from playground.text.errors import BadInput
 

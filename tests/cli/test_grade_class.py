@@ -11,9 +11,9 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
-from playground.gradebook.rows import Row, as_csv
-from playground.gradebook.submissions import collect, student
-from playground.gradebook.worker import Limits, Worker
+from playground.grading.rows import Row, as_csv
+from playground.grading.submissions import collect, student
+from playground.grading.worker import Limits, Worker
 from playground.text.errors import BadInput
 from tests.cli.test_grade import BEGIN, WIN, solution
 

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog.config import load as load_config
 from playground.catalog.scenario import load as load_scenario
-from playground.scripts import journal
+from playground.config import load as load_config
+from playground.journal import journal
 from playground.scripts.playback import Playback
 from playground.scripts.save import as_scenario
 from playground.side_by_side.compare import SideBySide
@@ -83,7 +83,7 @@ def test_a_kept_counterexample_fails_while_the_bug_is_there() -> None:
 def test_a_config_file_may_name_every_action_and_a_theme(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("playground.catalog.config.user_config_path", lambda *_, **__: tmp_path)
+    monkeypatch.setattr("playground.config.user_config_path", lambda *_, **__: tmp_path)
     (tmp_path / "themes").mkdir()
     shutil.copy(HERE / "mine.toml", tmp_path / "themes")
     config = load_config(HERE / "config.toml")

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from playground.cli.run import run
-from playground.scripts import journal
+from playground.journal import journal
 from playground.session_search.save_run import is_saved_run
 from tests.compatibility.test_version_0_1 import played
 

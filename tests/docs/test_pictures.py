@@ -7,8 +7,8 @@ import re
 
 import pytest
 
-from docs import moving
-from docs.pictures import LIMIT, PICTURES, Picture, rows, take
+from docs.generate import moving
+from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, take
 from tests.tui.idle import be_patient, paint_on_demand
 
 each_picture = pytest.mark.parametrize("picture", PICTURES, ids=lambda picture: picture.name)

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from docs.reference import CONDITIONS, HERE, PAGES, unexplained
+from docs.generate.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
 from playground.scripts import conditions

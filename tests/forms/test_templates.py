@@ -8,8 +8,8 @@ from playground.catalog import catalog
 from playground.forms.suggest import completions
 from playground.forms.templates import TEMPLATES
 from playground.scripts.conditions import read
-from playground.scripts.simulate import workload
 from playground.session.session import Session
+from playground.simulation.simulate import workload
 
 
 @pytest.mark.parametrize("name", catalog.names())

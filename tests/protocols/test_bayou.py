@@ -6,10 +6,10 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.protocol import Pid
-from playground.scripts.simulate import Plan, simulate
 from playground.search import search
 from playground.search.faults import Faults
 from playground.session.schedule import Odds
+from playground.simulation.simulate import Plan, simulate
 from protocols.available.bayou import Book, Booked, Look, Move, Server
 from tests.helpers import played
 

@@ -20,10 +20,10 @@ from playground.protocol.graphs import (
     without,
 )
 from playground.protocol.transports import Transmit
-from playground.scripts.simulate import Plan, simulate
 from playground.search import search
 from playground.search.engine import run
 from playground.search.faults import Faults
+from playground.simulation.simulate import Plan, simulate
 from tests.helpers import played
 from tests.search.plain import explore
 

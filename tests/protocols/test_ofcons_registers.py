@@ -6,10 +6,10 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.protocol.consensus import Propose
-from playground.scripts.simulate import Plan, simulate
 from playground.search import search
 from playground.search.faults import Faults
 from playground.session.schedule import Odds
+from playground.simulation.simulate import Plan, simulate
 from tests.helpers import played
 
 NAME = "consensus/ofcons_registers"

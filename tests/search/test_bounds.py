@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from docs import bounds
+from docs.generate import bounds
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, searched
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from docs import bugs
+from docs.generate import bugs
 from playground.catalog.catalog import load, names
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")

@@ -9,11 +9,11 @@ from playground.core import Ask, Crash, NotEnabled, World, begin, step
 from playground.core.crash_bounds import Crashes
 from playground.protocol import Map
 from playground.protocol.consensus import Propose
-from playground.scripts.simulate import Plan, run
 from playground.search import engine
 from playground.search.faults import Faults
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
+from playground.simulation.simulate import Plan, run
 from tests.search.plain import explore
 
 PAXOS = load("consensus/paxos")

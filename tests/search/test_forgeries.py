@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from docs import forgeries
+from docs.generate import forgeries
 from playground.catalog.catalog import names
 
 PAGE = forgeries.FILE.read_text(encoding="utf-8")

@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from docs import bugs
+from docs.generate import bugs
 from playground.catalog.searched import searched
 from playground.protocol import Instant, Property, Role
 from playground.search import Bounds, Faults, driver, search

@@ -6,7 +6,7 @@ from textwrap import dedent
 
 import pytest
 
-from docs.bugs import report_of
+from docs.generate.bugs import report_of
 from playground.cli.run import run
 from playground.testing import Faults, load, search
 from protocols.commit import two_phase_commit

@@ -49,7 +49,7 @@ def test_every_comparison_that_ships_comes_out_as_it_says(name: str) -> None:
     compared = [e for row in rows for e in row.expectations] + side_by_side.end()
     assert compared and [e for e in compared if not e[1].ok] == []
     assert any(row.differs for row in rows)
-    assert side_by_side.comparison.lesson and side_by_side.comparison.seeds
+    assert side_by_side.comparison.lesson
 
 
 def test_each_lane_has_its_own_words_and_may_have_none(tmp_path: Path) -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.tui.keys import actions
 from playground.tui.keys.keymap import keymap
 

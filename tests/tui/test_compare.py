@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 from textual.events import Paste
 
 from playground.catalog import comparisons
-from playground.scripts import journal
-from playground.scripts.last_session import folder
+from playground.journal import journal
+from playground.journal.last_session import folder
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground
 from playground.tui.keys.actions import COMPARE

@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog import courses, scenarios
 from playground.catalog.comparisons import find
-from playground.scripts.lecture_place import LecturePlace, tell
+from playground.lecture.place import LecturePlace, tell
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen

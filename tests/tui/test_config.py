@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from textual.binding import Binding
 
-from playground.catalog.config import Config, config_path, load
+from playground.config import Config, config_path, load
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
 from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, MENU, PLAY, REMAPPED

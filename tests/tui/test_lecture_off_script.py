@@ -4,7 +4,7 @@ import pytest
 from textual import events
 
 from playground.catalog import courses
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.tui.app import Playground, side_by_side
 from playground.tui.screens.audience import Audience
 from playground.tui.session.open_session import OpenSession

@@ -12,8 +12,8 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
-from playground.scripts import journal
-from playground.scripts.last_session import left
+from playground.journal import journal
+from playground.journal.last_session import left
 from playground.scripts.playback import Playback
 from playground.session.session import Session
 from playground.text.styled_text import line

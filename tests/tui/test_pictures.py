@@ -18,7 +18,7 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from playground.catalog import comparisons
-from playground.catalog.config import Config
+from playground.config import Config
 from playground.session_search.job import SearchTask, SearchUpdate, framed
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground

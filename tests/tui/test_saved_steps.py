@@ -1,7 +1,7 @@
 """A saved scenario has one step for each user command."""
 
 from playground.catalog.scenario import load
-from playground.scripts import journal
+from playground.journal import journal
 from playground.scripts.playback import Playback
 from tests.tui.driver import on_screen, playing
 

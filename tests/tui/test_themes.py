@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from docs.reference import CONFIG
-from playground.catalog.config import Config, config_path, load, themes_path
+from docs.generate.reference import CONFIG
+from playground.config import Config, config_path, load, themes_path
 from playground.text.errors import BadInput
 from playground.tui.app import Playground
 from playground.tui.keys.keymap import keymap

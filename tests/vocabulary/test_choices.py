@@ -22,7 +22,6 @@ from playground.core import (
 from playground.protocol import Choice, Input, Instant, Model, Nodes, Output, Role, layer, upon
 from playground.protocol.events import Emit
 from playground.scripts.save import script
-from playground.scripts.simulate import Plan, simulate
 from playground.search.engine import run
 from playground.search.faults import Faults
 from playground.search.liveness.livelock import livelock
@@ -31,6 +30,7 @@ from playground.session.session import Session
 from playground.session_search.find import valence, way_to
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
+from playground.simulation.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from tests.helpers import played

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.scenario import load
-from playground.formats.mermaid import as_mermaid
-from playground.formats.states import as_itf, as_tla
+from playground.exports.mermaid import as_mermaid
+from playground.exports.states import as_itf, as_tla
 from playground.forms.suggest import possible
 from playground.forms.templates import templates
 from playground.scripts.playback import Playback

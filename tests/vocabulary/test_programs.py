@@ -9,9 +9,7 @@ from playground.core import Ask, World, begin, step
 from playground.core.programs import client
 from playground.protocol import Model
 from playground.protocol.registers import Read, Write
-from playground.scripts.outline import outline
 from playground.scripts.save import script
-from playground.scripts.simulate import Plan, simulate
 from playground.search import search
 from playground.search.engine import run
 from playground.search.errors import SearchError
@@ -19,6 +17,8 @@ from playground.search.faults import Faults
 from playground.session_search.find import hunt
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
+from playground.simulation.outline import outline
+from playground.simulation.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.views.view import node_view

@@ -12,11 +12,11 @@ from playground.protocol import Crashed, Input, Map, Role, Timer, layer, layers,
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.roles import variables
 from playground.scripts.save import script
-from playground.scripts.simulate import Plan, simulate
 from playground.search.engine import run
 from playground.search.faults import Faults
 from playground.session.schedule import Odds
 from playground.session.session import Session
+from playground.simulation.simulate import Plan, simulate
 from playground.text.errors import BadInput
 from playground.values import replace
 from playground.views.view import queue_row

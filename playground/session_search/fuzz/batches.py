@@ -18,11 +18,11 @@ from time import monotonic, time_ns
 from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog import catalog
-from playground.catalog.cluster_search import loader
 from playground.search.errors import SearchError, Stopped
 from playground.search.exhaustive.breadth_first import no_garbage
 from playground.search.sampling.fuzzer import Fuzzer, Tally
 from playground.session.session import Session
+from playground.session_search.cluster_search import loader
 from playground.session_search.fuzz.finding import stalls_live
 from playground.session_search.fuzz.planning import Scope, plan
 from playground.session_search.snapshot import SessionSnapshot

@@ -11,12 +11,12 @@ from math import inf
 from time import monotonic, sleep
 from typing import NamedTuple
 
-from playground.catalog.cluster_search import reached
 from playground.core import Heal
 from playground.search.errors import SearchError, Stopped
 from playground.search.exhaustive.breadth_first import no_garbage
 from playground.search.sampling.fuzzer import LATER_BATCHES, Effort, Tally
 from playground.session.session import Session
+from playground.session_search.cluster_search import reached
 from playground.session_search.find import in_a_sentence
 from playground.session_search.fuzz import batches
 from playground.session_search.fuzz.finding import confirmed, scratch

@@ -16,7 +16,7 @@ from textual.suggester import Suggester
 from textual.widget import Widget
 from textual.widgets import Input, Static
 
-from playground.scripts.command_history import keep, typed
+from playground.journal.command_history import keep, typed
 from playground.session.session import Session
 from playground.text.styled_text import Cell, Line, clip_line, visible
 from playground.tui.lazy import later

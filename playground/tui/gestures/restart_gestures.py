@@ -14,10 +14,10 @@ from playground.tui.lazy import later
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
-    from playground.scripts import reload
+    from playground.journal import reload
     from playground.tui.dialogs import pick_screen, setup_screen
 else:
-    reload = later("playground.scripts.reload")
+    reload = later("playground.journal.reload")
     pick_screen = later("playground.tui.dialogs.pick_screen")
     setup_screen = later("playground.tui.dialogs.setup_screen")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from playground.catalog.config import Config, wrong
+from playground.config import Config, wrong
 from playground.text.errors import nearest, unknown
 from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, MENU, PLAY, UserAction
 from playground.tui.keys.keynames import CHARACTERS, NAMES, named, printed

@@ -12,9 +12,9 @@ from textual.app import ComposeResult
 from textual.screen import Screen
 
 from playground.catalog import course, scenario, scenarios
-from playground.scripts import lecture_place
-from playground.scripts.journal import Journal
-from playground.scripts.lecture_place import LecturePlace
+from playground.journal.journal import Journal
+from playground.lecture import place as lecture_place
+from playground.lecture.place import LecturePlace
 from playground.scripts.playback import Playback
 from playground.side_by_side.compare import SideBySide
 from playground.text.errors import BadInput

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from textual import events, on
 from textual.app import ComposeResult
 
-from playground.scripts.lecture_place import MAX_DETOUR
+from playground.lecture.place import MAX_DETOUR
 from playground.text import commands as c
 from playground.text.grammar import WORDS
 from playground.tui.gestures.command_line import lines_for

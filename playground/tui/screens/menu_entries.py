@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.scripts.last_session import LastSession, all_left
+from playground.journal.last_session import LastSession, all_left
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, prose, visible

@@ -9,9 +9,9 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
 
-from playground.scripts import lecture_place
-from playground.scripts.lecture_notes import LectureNotes, notes_at
-from playground.scripts.lecture_place import LecturePlace
+from playground.lecture import place as lecture_place
+from playground.lecture.notes import LectureNotes, notes_at
+from playground.lecture.place import LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, visible
 from playground.tui.widgets.bars import TwoEnds

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import assignments, playable_nodes
+from playground.journal.journal import Journal, Resumed
 from playground.scripts.expectations import Expectation
-from playground.scripts.journal import Journal, Resumed
 from playground.scripts.playback import Playback, Played, Taken
 from playground.session.long_run import LongTask
 from playground.session.session import Session
@@ -21,7 +21,7 @@ from playground.views.hues import Hues
 if TYPE_CHECKING:
     from playground.catalog import course
     from playground.forms import setup_form
-    from playground.scripts.reload import Move, Replay
+    from playground.journal.reload import Move, Replay
 else:
     setup_form = later("playground.forms.setup_form")
     course = later("playground.catalog.course")
@@ -73,7 +73,7 @@ class OpenSession:
     @classmethod
     def free_play(cls, protocol: catalog.ProtocolFile, setup: dict[str, Any]) -> OpenSession:
         """Start a protocol without a script and submit its workload.  Raises BadInput."""
-        from playground.scripts.simulate import workload
+        from playground.simulation.simulate import workload
 
         session = Session(protocol, setup)
         lines = workload(session)

@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
     from playground.catalog.comparison import Comparison
     from playground.catalog.course import CoursePlace
-    from playground.scripts import page_text
+    from playground.explain import page_text
+    from playground.grading import challenge as grading
+    from playground.grading.challenge import Grade, Task
     from playground.session.state import State
-    from playground.session_search import grading
-    from playground.session_search.grading import Grade, Task
     from playground.session_search.search_report import SearchReport, Trail
 else:
-    grading = later("playground.session_search.grading")
-    page_text = later("playground.scripts.page_text")
+    grading = later("playground.grading.challenge")
+    page_text = later("playground.explain.page_text")
 
 LONGEST = 200
 """Steps of a try at a challenge that are looked through after each of them."""

@@ -1,1 +1,0 @@
-"""What is made for the documentation by running the playground:  python -m docs"""

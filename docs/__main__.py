@@ -1,7 +1,0 @@
-from docs import bugs, forgeries, moving, pictures, reference
-
-reference.main()
-pictures.main()
-moving.main()
-bugs.main()
-forgeries.main()

@@ -1,0 +1,1 @@
+"""Generators of the tables and pictures in docs/: `python -m docs.generate`."""

@@ -1,0 +1,95 @@
+"""protocols/searched.toml, from which the page of a protocol says what a search has covered:
+
+python -m docs.generate.bounds [PROTOCOL...]
+
+A protocol that is new or named is searched with the first fault that its model allows: a traitor,
+or a crash.  If that takes too long, with two nodes; and if that does as well, it is cut off after
+some steps.  You may write better options into the file: other runs only make these searches again.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Collection
+from contextlib import suppress
+from typing import Any
+
+from docs.generate.bugs import report_of
+from playground.catalog.catalog import load, names
+from playground.catalog.searched import FILE, Covered, searched
+from playground.text.errors import BadInput
+from playground.text.notation import snake
+
+HEAD = "# Search bounds of each protocol. `python -m docs.generate.bounds` recounts the states.\n\n"
+WHOLE = "--states 200000 --time 10"
+"""A search that takes no more than this is carried out to the end."""
+PART = "--states 10000 --time 600"
+"""Of others as many steps as fit into this."""
+LIARS = {"byzantine/hotstuff": "r1"}  # the leader: nobody else has anything to say that counts
+
+
+def attempts(protocol: str) -> list[str]:
+    """The options to try, the most thorough first."""
+    file = load(protocol)
+    model = file.model(file.setup())
+    if model.byzantine:
+        role = f"{snake(model.among.__name__)}=1" if model.among else "1"
+        liar = f"--corrupt {LIARS.get(protocol, role)} --timers 0 --forgeries"
+        return [f"{liar} 3", f"{liar} 1"]
+    plain = "--crashes 1 --timers 1" if model.crashes else "--timers 1"
+    size = file.parameters.get("n")
+    if size and size.default > 2:
+        with suppress(BadInput):  # two may be too few
+            file.setup({"n": 2})
+            return [plain, f"{plain} --set n=2"]
+    return [plain]
+
+
+def covered(protocol: str) -> Covered:
+    """Raises ValueError if something breaks."""
+    tried = attempts(protocol)
+    for options in tried:
+        report = found(protocol, options, WHOLE)
+        if report["complete"]:
+            return Covered(options, report["states"])
+    options = tried[-1] if "--forgeries" in tried[-1] else tried[0]
+    depth = found(protocol, options, PART)["depth"] - 1
+    options = f"{options} --depth {depth}"
+    return Covered(options, found(protocol, options, "--time 600")["states"])
+
+
+def again(protocol: str, options: str) -> Covered | None:
+    """The same search once more; None if it does not come to an end any more."""
+    report = found(protocol, options, "--time 300")
+    whole = report["complete"] or report["stopped"] == "depth"
+    return Covered(options, report["states"]) if whole else None
+
+
+def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
+    report = report_of(f"{protocol} {options}", limit)
+    if report["violation"] is not None:
+        raise ValueError(f"{protocol} {options}: {report['violation']['property']} is violated")
+    return report
+
+
+def text(renewed: Collection[str] = ()) -> str:
+    """The file.  If some protocols are named, it keeps what it says of the others."""
+    rows = dict(searched())
+    for name in names():
+        if name in renewed or name not in rows:
+            rows[name] = covered(name)
+        elif not renewed:
+            rows[name] = again(name, rows[name].options) or covered(name)
+    return HEAD + "".join(row(name, rows[name]) for name in names())
+
+
+def row(name: str, found: Covered) -> str:
+    return f'"{name}" = {{ states = {found.states}, options = "{found.options}" }}\n'
+
+
+def main() -> None:
+    FILE.write_text(text(sys.argv[1:]), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,161 @@
+"""The table in docs/bugs.md: how a search finds each known bug.
+
+python -m docs.generate.bugs [PROTOCOL...]
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+import shlex
+import sys
+from collections.abc import Collection, Iterator
+from contextlib import redirect_stderr, redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any, NamedTuple
+
+from playground.catalog.catalog import PLAIN, Bug, ProtocolFile, load, names, search_for
+from playground.catalog.scenarios import find
+from playground.cli.run import run
+
+FILE = Path(__file__).parents[1] / "bugs.md"
+
+HEAD = """\
+# Known bugs
+
+Most protocols come with known bugs, each a small class in the file beside it.
+These are the searches that find them. To see a run, put the options after the name of the protocol:
+
+    playground search consensus/paxos --set bug=no_log_round ...
+
+Where the options begin with the name of a scenario, that stands in place of the protocol.
+
+| Column | Meaning |
+|---|---|
+| steps | the length of the run, which is a shortest one |
+| 0 | the goal is out of reach from the beginning |
+| ~ | found by random walks; no step of the run can be left out |
+| ° | the model does not promise the property, but the correct protocol keeps it all the same |
+| states | how many states had been seen by then |
+
+`python -m docs.generate.bugs` runs these searches and writes this page.
+"""
+
+TABLE = """
+## {}
+
+| bug | breaks | steps | states | options of `playground search` |
+|---|---|---:|---:|---|
+"""
+
+LIMIT = "--states 400000 --time 600"
+
+ENDLESS = "views go on for ever, so no search can tell that the goal is out of reach"
+BEYOND: dict[tuple[str, str, str], str] = {
+    ("byzantine/hotstuff", "no_or", "answered"): ENDLESS,
+}
+"""The bugs that no search finds, and why: scripts in `tests/protocols` show them."""
+
+
+class Row(NamedTuple):
+    """A search for a bug; one that does not find it has no steps.
+
+    outside  the run leaves the model, and the right protocol breaks nothing
+    """
+
+    protocol: str
+    bug: str
+    property: str
+    options: str
+    steps: int | None
+    states: int
+    shortest: bool = True
+    outside: bool = False
+
+    def __str__(self) -> str:
+        steps = f"{'' if self.shortest else '~'}{self.steps}{'°' if self.outside else ''}"
+        options = search_for("", self.bug, self.property, self.options).strip()
+        return f"| {self.bug} | {self.property} | {steps} | {self.states:,} | `{options}` |"
+
+
+def rows(protocol: str) -> Iterator[Row]:
+    """Its known bugs, with each property that they break, but for those that are beyond it."""
+    file = load(protocol)
+    for bug in file.bugs.values():
+        known = (b for b in bug.breaks if (protocol, bug.name, b) not in BEYOND)
+        yield from (row(file, bug, broken) for broken in known)
+
+
+def row(file: ProtocolFile, bug: Bug, broken: str) -> Row:
+    return searched(file.name, bug.name, broken, bug.search or PLAIN)
+
+
+def searched(protocol: str, bug: str, broken: str, options: str) -> Row:
+    command = search_for(protocol, bug, broken, options)
+    report = report_of(command)
+    violation = report["violation"]
+    if violation is None or not (violation["bug"] or harmless(command)):
+        return Row(protocol, bug, broken, options, None, report["states"])
+    shortest = violation["minimal"] == "shortest"
+    steps = len(violation["trace"])
+    outside = not violation["bug"]
+    return Row(protocol, bug, broken, options, steps, report["states"], shortest, outside)
+
+
+def harmless(command: str) -> bool:
+    """Does the right protocol break nothing, searched in the same way?"""
+    name, rest = command.split(" ", 1)
+    if "--set bug=" in rest:
+        return report_of(re.sub(r"--set bug=\w+", "", command))["violation"] is None
+    text = find(name).read_text(encoding="utf-8")
+    with TemporaryDirectory() as folder:
+        right = Path(folder) / "right.toml"
+        right.write_text(re.sub(r"^bug *=.*\n", "", text, flags=re.MULTILINE), encoding="utf-8")
+        return report_of(f"{right} {rest}")["violation"] is None
+
+
+def report_of(command: str, limit: str = LIMIT) -> dict[str, Any]:
+    """What `playground search --json` says.  Raises ValueError for bad input."""
+    out, err = io.StringIO(), io.StringIO()
+    with redirect_stdout(out), redirect_stderr(err):
+        status = run(shlex.split(f"search {command} {limit} --json"))
+    if status == 2:
+        raise ValueError(f"{command}: {err.getvalue().strip()}")
+    report: dict[str, Any] = json.loads(out.getvalue())
+    return report
+
+
+def section(protocol: str) -> str:
+    """Every known bug of a protocol.  Raises ValueError if a search misses one."""
+    known = list(rows(protocol))
+    if missing := [f"{r.bug} ({r.property})" for r in known if r.steps is None]:
+        raise ValueError(f"{protocol}: no search finds {', '.join(missing)}")
+    return TABLE.format(protocol) + "".join(f"{row}\n" for row in known)
+
+
+def page(renewed: Collection[str] = ()) -> str:
+    """Every bug that is found, by protocol, and those that are not.  If some protocols are named,
+    the page keeps what it says of the others."""
+    old = {}
+    if renewed:
+        parts = FILE.read_text(encoding="utf-8").split("\n## ")
+        old = {part.partition("\n")[0]: f"\n## {part}" for part in parts[1:]}
+    text = HEAD
+    for protocol in (name for name in names() if load(name).bugs):
+        kept = protocol not in renewed and old.get(protocol)
+        text += kept or section(protocol)
+    text += "\n## Beyond these searches\n\n"
+    text += "Scripts in `tests/protocols` show these:\n\n"
+    for (protocol, bug, broken), why in BEYOND.items():
+        text += f"- {protocol} {bug} ({broken}): {why}\n"
+    return text
+
+
+def main() -> None:
+    FILE.write_text(page(sys.argv[1:]), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,259 @@
+"""The table in docs/forgeries.md: what forged messages break, whatever receivers know of senders.
+
+python -m docs.generate.forgeries [PROTOCOL...]
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Collection
+from pathlib import Path
+from typing import NamedTuple
+
+from docs.generate.bugs import report_of
+from playground.catalog import scenarios
+from playground.catalog.catalog import ProtocolFile, load, names
+from playground.catalog.scenario import Scenario
+from playground.catalog.scenario import load as load_scenario
+from playground.protocol import Pid
+from playground.protocol.memory import Memory
+from playground.protocol.model import AUTHS, Auth
+
+FILE = Path(__file__).parents[1] / "forgeries.md"
+
+STATES = 2_000
+"""A search ends after so many, if nobody has found that it takes more."""
+
+HEAD = f"""\
+# What a forger can break
+
+Searches found these smallest forgeries that break a safety property. The columns say what a
+receiver knows of a sender, as `--auth` does in [searches](search.md#traitors):
+
+| Column | A receiver knows | Who forges |
+|---|---|---|
+| `none` | nothing: the sender's name is part of the message | a stranger, in anybody's name |
+| `channel` | which node has sent it | a traitor: a node that lies in its own name |
+| `mac` | that, by an authentication code | a traitor |
+| `sig` | that, and can prove it to others | a traitor, who can't make up what others have signed |
+
+So authentication stops strangers, but not liars. Protocols that expect crashes alone promise
+nothing where a node lies, though some happen to bear it. A cell names the property that breaks, or
+says how far the search got:
+
+| Cell | Meaning |
+|---|---|
+| – | nothing breaks, with as many forgeries as `--forgeries` says: the search was complete |
+| … | nothing broke in the first {STATES:,} states, or as many as `--states` says |
+
+The traitor is one node, usually the one whose name the stranger uses, so a dash says nothing about
+other traitors. `mac` and `sig` are searched where the protocol assumes them, and otherwise repeat
+the column to their left.
+
+The last columns show what the stranger sends, a lesson about that if there is one, and the search
+that finds it. With `--save FILE` it becomes a lesson.
+
+`python -m docs.generate.forgeries` runs these searches and writes this page.
+"""
+
+TABLE = """
+| protocol | `none` | `channel` | `mac` | `sig` | a stranger's forgery | lesson | `search` options |
+|---|---|---|---|---|---|---|---|
+"""
+
+PROOFS = """
+## What one traitor can't break
+
+These searches were complete. They take longer, so the slow tests in `tests/protocols` carry them
+out. The generals' traitor tells each receiver ATTACK, RETREAT or nothing, in every combination;
+silence counts as RETREAT.
+
+| Protocol | Traitor | Tried | Breaks |
+|---|---|---|---|
+| `om`, n = 3 | a lieutenant | 3 ways | IC2 |
+| `om`, n = 3 | the commander | 9 ways | nothing |
+| `om`, n = 4, n = 5 | any general | up to 27 ways, 81 ways | nothing |
+| `sm`, n = 3, n = 4 | any general | all that it can sign or pass on | nothing |
+| `ic_from_bg`, `c_from_ic`, `c_from_bg`, `bg_from_ic`, n = 4 | p1 or p4 | 512 ways | nothing |
+| `ic_from_bg`, n = 4 | p1 | `--forgeries any`: in any order and round | nothing |
+| `bg_from_c`, n = 4 | the commander | 4,096 ways | nothing |
+| `bg_from_c`, n = 4 | a lieutenant | 512 ways | nothing |
+| `ic_from_c`, n = 4 | a lieutenant, in one instance | 512 ways | nothing |
+| `pbft`, n = 4 | the primary | a request, 2 lies and 2 timeouts | nothing |
+| `pbft`, n = 4 | any replica | a request, any number of lies and no timeout | nothing |
+
+Each reduction stands on those below it, down to `om`. Two timeouts take PBFT through a view change.
+Its traitor proposes and votes in both views, gives a false result, or hides its certificates in a
+VIEW-CHANGE. False certificates and NEW-VIEWs are left to random tests.
+"""
+
+USUAL = "--forgeries 1 --timers 0"
+
+OPTIONS = {
+    "available/mixture": "--states 500 " + USUAL,
+    "available/rowaa": "--set servers=2 --ask 'c2 Read' " + USUAL,
+    "broadcast/consensus_from_abcast": "--set n=2 " + USUAL,
+    "broadcast/to_broadcast": "--set n=2 --ask 'p1 Broadcast m=a' --states 5000 " + USUAL,
+    "byzantine/bft_vote": "--forgeries 2",
+    "byzantine/bracha_broadcast": "--forgeries 2",
+    "byzantine/hotstuff": "--ask 'c1 Call f=read' --property HS.S2 --forgeries 1 --timers 0",
+    "byzantine/hotstuff_chained": "--states 500 " + USUAL,
+    "byzantine/pbft": "--forgeries 2 --timers 0 --property BF.S4",
+    "byzantine/pbft_mac": "--forgeries 2 --timers 0 --property BF.S4",
+    "byzantine/pbft_tentative": "--set clients=1 --forgeries 3 --timers 0 --states 90000",
+    "coordination/anonymous_ring": "--set n=2 --forgeries 1 --states 6000",
+    "coordination/chandy_lamport": "--forgeries 1 --walks 200",
+    "coordination/leader_by_consensus": "--set n=2 --states 5000 " + USUAL,
+    "coordination/lock_service": "--states 500 " + USUAL,
+    "detectors/eventually_perfect": "--states 5000 --property accuracy " + USUAL,
+    "detectors/fixed_timeout": "--states 20000 --property accuracy " + USUAL,
+    "impossibility/two_generals": "--forgeries 1",
+    "incentives/rational_actors": "--property RA.S1 --states 5000 " + USUAL,
+    "leases/lease_service": "--forgeries 1 --ask 'h1 Acquire' --ask 'h2 Acquire'",
+    "registers/abd_mwmr": "--set servers=1 --set writers=1 --set readers=1 " + USUAL,
+    "replication/primary_backup": "--set n=2 --forgeries 1 --states 20000",
+    "replication/state_machine": "--states 5000 " + USUAL,
+    "synchronous/bg_from_c": "--set n=2 --set m=0 --forgeries 1",
+    "synchronous/bg_from_ic": "--set n=2 --set m=0 --forgeries 1",
+    "synchronous/c_from_bg": "--set n=2 --set m=0 --forgeries 1",
+    "synchronous/c_from_ic": "--set n=2 --set m=0 --forgeries 1",
+    "synchronous/early_stopping": "--set n=2 --set f=1 --states 5000 --forgeries 1",
+    "synchronous/flood_set": "--set n=2 --states 5000 --forgeries 1",
+    "synchronous/ic_from_bg": "--set n=2 --set m=0 --property V1 --forgeries 1",
+    "synchronous/ic_from_c": "--set n=2 --set m=0 --property V1 --forgeries 1 --states 50000",
+    "synchronous/om": "--set n=2 --set m=0 --forgeries 1",
+    "synchronous/sm": "--forgeries 1 --states 4000",
+}
+"""Of searches for the forgeries of a stranger that find nothing with the usual ones."""
+
+
+LIARS = {
+    "commit/two_phase_commit": "--corrupt c --forgeries 2 --timers 0",
+    "coordination/central_mutex": "--corrupt s --forgeries 2 --timers 0",
+    "coordination/ring_lcr": "--corrupt p2 --forgeries 2 --timers 0",
+    "impossibility/ben_or": "--corrupt p1 --forgeries 2 --timers 0 --states 5000",
+    "byzantine/bft_vote": "--corrupt p1 --forgeries 2",
+    "byzantine/bracha_broadcast": "--corrupt p1 --forgeries 2 --states 20000",
+    "byzantine/pbft": "--corrupt r0 --forgeries 2 --timers 0 --states 20000",
+    "byzantine/pbft_mac": "--corrupt r0 --forgeries 2 --timers 0 --states 20000",
+    "byzantine/pbft_tentative": "--corrupt r0 --forgeries 2 --timers 0",
+    "byzantine/hotstuff": "--corrupt r1 --forgeries 2 --timers 0 --states 20000",
+    "synchronous/om": "--corrupt l3 --forgeries 2 --states 20000",
+    "synchronous/sm": "--corrupt l2 --forgeries 2 --states 20000",
+}
+"""Of searches with a traitor, where it should not send what a stranger does."""
+
+
+class Found(NamedTuple):
+    """What a search for forgeries came to: a property that breaks, or a sign."""
+
+    breaks: str
+    forged: tuple[str, ...]
+    options: str
+
+
+class Row(NamedTuple):
+    """What breaks with each auth, and how a stranger breaks something without any."""
+
+    protocol: str
+    breaks: dict[Auth, str]
+    stranger: Found
+    lesson: str
+
+    def __str__(self) -> str:
+        forged = "<br>".join(f"`{shortened(lie)}`" for lie in self.stranger.forged)
+        lesson = f"`{self.lesson}`" if self.lesson else ""
+        options = f"`{self.stranger.options}`"
+        cells = [self.protocol, *(self.breaks[auth] for auth in AUTHS), forged, lesson, options]
+        return f"| {' | '.join(cells)} |"
+
+
+def shortened(lie: str) -> str:
+    """A certificate may take a page."""
+    return lie if len(lie) <= 120 else f"{lie[:117]}..."
+
+
+def row(protocol: str) -> Row:
+    """Where nobody signs anything, and nothing carries codes, each auth is as good as the last."""
+    file = load(protocol)
+    own = file.model(file.setup()).auth
+    usual = OPTIONS.get(protocol, USUAL)
+    stranger = searched(protocol, usual if own == "channel" else f"--auth none {usual}")
+    breaks: dict[Auth, str] = {"none": stranger.breaks}
+    for auth in AUTHS[1:]:
+        if auth in ("channel", own):
+            lies = LIARS.get(protocol) or f"--corrupt {liar(file, stranger)} {usual}"
+            last = searched(protocol, f"--auth {auth} {lies}").breaks
+        breaks[auth] = last
+    return Row(protocol, breaks, stranger, lesson(protocol, stranger.breaks))
+
+
+def searched(protocol: str, options: str) -> Found:
+    """The first property that breaks.  One that the model does not promise is named only if it is
+    asked for."""
+    limit = "--time 600" if "--states" in options else f"--time 600 --states {STATES}"
+    try:
+        report = report_of(f"{protocol} {options}", limit)
+    except ValueError as error:
+        if "nothing to forge" in str(error):  # it has no messages
+            return Found("–", (), options)
+        raise
+    violation, lost = report["violation"], report.get("not_promised")
+    if violation is None and lost and "--property" not in options:
+        name = min(lost, key=lambda broken: broken["steps"])["property"]
+        return searched(protocol, f"{options} --property {name}")
+    if violation is None:
+        return Found("–" if report["complete"] else "…", (), options)
+    lies = [line for line in violation["trace"] if line.startswith("forge ")]
+    return Found(violation["property"], tuple(lie.removeprefix("forge ") for lie in lies), options)
+
+
+def liar(file: ProtocolFile, stranger: Found) -> Pid:
+    """The node in whose name the stranger speaks; if it breaks nothing, the last one.  Memory never
+    lies."""
+    if not stranger.forged:
+        return [node.pid for node in file.setup() if not isinstance(node, Memory)][-1]
+    return stranger.forged[0].split(">")[0].split()[-1]
+
+
+def lesson(protocol: str, broken: str) -> str:
+    """A scenario in which a stranger breaks a property, if possible this one."""
+    told = {name: s for name, s in LESSONS.items() if s.protocol == protocol}
+    found = {name: lost for name, s in told.items() if (lost := lost_to_strangers(s))}
+    best = [name for name, lost in found.items() if broken in lost]
+    return next(iter([*best, *found]), "")
+
+
+def lost_to_strangers(script: Scenario) -> set[str]:
+    """The properties that break in it, if nobody but a stranger lies."""
+    verbs = {line.split()[0] for step in script.step for line in step.do}
+    expected = [script.end, *(step.expect for step in script.step)]
+    strange = "corrupt" not in verbs or any("auth" in each.get("outside", []) for each in expected)
+    if "forge" not in verbs or not strange or script.model.auth in ("mac", "sig"):
+        return set()
+    return {name for each in expected for name, said in each.items() if said == "violated"}
+
+
+LESSONS = {path.stem: load_scenario(path).scenario for path in scenarios.files().values()}
+
+
+def page(renewed: Collection[str] = ()) -> str:
+    """If some protocols are named, the page keeps what it says of the others."""
+    old = {line.split(" | ")[0].removeprefix("| "): line for line in known()} if renewed else {}
+    kept = {protocol: line for protocol, line in old.items() if protocol not in renewed}
+    table = "".join(f"{kept.get(name) or row(name)}\n" for name in names())
+    return HEAD + TABLE + table + PROOFS
+
+
+def known() -> list[str]:
+    """The rows of the page."""
+    text = FILE.read_text(encoding="utf-8")
+    return text.partition(TABLE)[2].partition("\n\n")[0].splitlines()
+
+
+def main(renewed: Collection[str] = ()) -> None:
+    FILE.write_text(page(renewed), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])

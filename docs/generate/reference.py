@@ -1,0 +1,247 @@
+"""docs/catalog.md and docs/reference.md, from what the playground knows of itself:
+
+python -m docs.generate.reference
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+import typer.main
+
+from playground.catalog import scenarios
+from playground.cli.app import app
+from playground.cli.table import COMMANDS
+from playground.session_search.search_request import BOUNDS
+from playground.text.command_help import NOTATION, SCREEN
+from playground.text.grammar import WORDS
+from playground.text.terms import TERMS
+from playground.tui.dialogs.pages import SIGNS
+from playground.tui.keys.actions import COMPARE, COURSE, GROUPS, LECTURE, MENU, PLAY, UserAction
+from playground.tui.keys.borrowed import IN_LECTURE
+from playground.tui.keys.keynames import printed
+from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, books
+
+HERE = Path(__file__).parents[1]
+
+CATALOG = """\
+# Catalog
+
+Everything that there is to play. The family in front of a name may be left out. `playground NAME`
+opens it on the screen. `make docs` writes this page, and a test compares it with the program.
+
+[Protocols](#protocols) · [Scenarios](#scenarios) · [Side by side](#side-by-side) ·
+[Challenges](#challenges) · [Courses](#courses)
+"""
+
+REFERENCE = """\
+# Reference
+
+Everything that there is to type, to press and to read on the screen. `make docs` writes this page,
+and a test compares it with the program.
+
+[Commands](#commands) · [The notation](#the-notation) · [Keys](#keys) ·
+[Signs on the screen](#signs-on-the-screen) · [The config file](#the-config-file)
+"""
+
+CONDITIONS = (
+    "p1.phase == done", "Promise in flight", "a1 down", "p1 decided", "agreement violated",
+)  # fmt: skip
+
+CONFIG = """\
+`playground locate config` prints where the file belongs. It chooses a theme, and keys for the
+actions in the tables above. An action may have several keys, separated by commas. Write a key as it
+stands in the tables, or by its name, such as `f5`, `alt+x` or `question_mark`.
+
+```toml title=config.toml
+theme = "playground-light"
+
+[keys]
+"message.drop" = "x,delete"
+```
+
+A theme of your own is a file in the folder that `playground locate themes` prints, and has the name
+of its file. Whatever it leaves out is as in the theme `playground`, or `playground-light` if it is
+not dark. Surfaces and text follow from the background, if there is one.
+
+```toml title=mine.toml
+primary = "#7aa2d8"  # what has the keys; there are also secondary, warning, error and success
+accent = "#ffb454"   # what has just happened
+dark = true
+background = "#14171c"  # there are also surface, panel and foreground
+```
+"""
+
+
+def catalog() -> str:
+    """The page of what there is to play."""
+    mixed = (START, YOURS)  # the menu shows some twice, and what lies in the present folder
+    found = [book for book in books() if book.kind != "continue" and book.family not in mixed]
+    lessons = [book for book in found if book.family != scenarios.CHALLENGES]
+    parts = [
+        CATALOG,
+        "## Protocols\n",
+        *_protocols(lessons),
+        "## Scenarios\n",
+        *_scenarios(lessons),
+        "## Side by side\n",
+        *_comparisons(found),
+        "## Challenges\n",
+        *_challenges(found),
+        "## Courses\n",
+        *_courses(found),
+    ]
+    return "\n".join(parts)
+
+
+def reference() -> str:
+    """The page of what there is to type and to press."""
+    terms = [(word, term.meaning, f"`{term.scenario}`") for word, term in sorted(TERMS.items())]
+    parts = [
+        REFERENCE,
+        "## Commands\n",
+        *_commands(),
+        "## The notation\n",
+        "The lines of a script, of the log, and of the command line on the screen (`:`).\n",
+        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in NOTATION)),
+        "### On the screen only\n",
+        "These may be typed there as well, and so may the names of actions in the tables below.\n",
+        _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN)),
+        f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.\n",
+        f"Searches may end with bounds: {' '.join(f'`{name}=`' for name in BOUNDS)}.\n",
+        "## Keys\n",
+        *_keys(PLAY),
+        "In the menu:\n",
+        _rows(MENU),
+        "In a lecture:\n",
+        _rows(LECTURE),
+        f"These keys also work there as above: {' '.join(f'`{a.key}`' for a in IN_LECTURE)}.\n",
+        "Side by side:\n",
+        _rows(COMPARE),
+        "In a course:\n",
+        _rows(COURSE),
+        "## Signs on the screen\n",
+        _table(("Sign", "Meaning"), SIGNS),
+        "## Terms\n",
+        _table(("Term", "Meaning", "Example"), terms),
+        "## The config file\n",
+        CONFIG,
+    ]
+    return "\n".join(parts)
+
+
+PAGES = {"catalog.md": catalog, "reference.md": reference}
+
+
+def _protocols(found: Sequence[MenuEntry]) -> Iterator[str]:
+    yield "`playground explain NAME` shows the page of a protocol.\n"
+    protocols = [book for book in found if book.kind == "protocol"]
+    lessons = [book.protocol for book in found if book.kind == "scenario"]
+    rows = ((f"`{p.name}`", p.about, str(lessons.count(p.name))) for p in protocols)
+    yield _table(("Protocol", "What it is", "Scenarios"), rows)
+
+
+def _scenarios(found: Sequence[MenuEntry]) -> Iterator[str]:
+    yield "`playground play NAME` tells a scenario as text.\n"
+    for protocol in dict.fromkeys(book.protocol for book in found):
+        own = [b for b in found if b.kind == "scenario" and b.protocol == protocol]
+        if own:
+            yield f"### {protocol}\n"
+            rows = ((f"`{b.name.split('/')[1]}`", b.title, b.about) for b in own)
+            yield _table(("Scenario", "Title", "Lesson"), rows)
+
+
+def _comparisons(found: Sequence[MenuEntry]) -> Iterator[str]:
+    yield "One script on several protocols. `playground compare NAME` tells it as text.\n"
+    own = [book for book in found if book.kind == "comparison"]
+    rows = ((f"`{b.name.split('/')[1]}`", b.title, b.about) for b in own)
+    yield _table(("Script", "Title", "Lesson"), rows)
+
+
+def _challenges(found: Sequence[MenuEntry]) -> Iterator[str]:
+    yield "`playground NAME` opens one, and `playground grade FILE` judges a solution.\n"
+    own = [book for book in found if book.family == scenarios.CHALLENGES]
+    rows = ((f"`{b.name.split('/')[1]}`", b.title, b.protocol, b.about) for b in own)
+    yield _table(("Challenge", "Title", "Protocol", "Lesson"), rows)
+
+
+def _courses(found: Sequence[MenuEntry]) -> Iterator[str]:
+    yield "`playground course NAME` opens one on the screen, or prints it where there is none.\n"
+    own = [book for book in found if book.kind == "course"]
+    rows = ((f"`{b.name.split('/')[1]}`", b.title, b.more, b.about) for b in own)
+    yield _table(("Course", "Title", "Time", "Lesson"), rows)
+
+
+def _commands() -> Iterator[str]:
+    yield "`playground COMMAND --help` explains the options of a command.\n"
+    group = typer.main.get_command(app(COMMANDS))
+    context = group.make_context("playground", [], resilient_parsing=True)
+    rows = [
+        ("`playground`", "Open the menu on the screen.", _options(group)),
+        ("`playground SCENARIO|PROTOCOL`", "Open it on the screen.", ""),
+    ]
+    for name, entry in COMMANDS.items():
+        command = group.get_command(context, name)  # type: ignore[attr-defined]
+        if not command.hidden:
+            usage = [name, *(p.make_metavar(context) for p in command.params if not _named(p))]
+            words = re.sub("[{}]", "", " ".join(usage))
+            rows.append((f"`playground {words}`", entry.help, _options(command)))
+    yield _table(("Command", "What it does", "Options"), rows)
+
+
+def _options(command: Any) -> str:
+    """The long names of those that not every command has."""
+    names = (max(p.opts, key=len) for p in command.params if _named(p))
+    return " ".join(f"`{name}`" for name in names if name not in _USUAL)
+
+
+def _named(parameter: Any) -> bool:
+    return bool(parameter.opts[0].startswith("-"))
+
+
+_USUAL = ("--help", "--install-completion", "--show-completion")
+
+
+def _keys(actions: Iterable[UserAction]) -> Iterator[str]:
+    known = tuple(actions)
+    for group, title in GROUPS.items():
+        own = [action for action in known if action.group == group]
+        if own:
+            yield f"{title}:\n"
+            yield _rows(own)
+
+
+def _rows(actions: Iterable[UserAction]) -> str:
+    rows = (
+        (" ".join(f"`{printed(key)}`" for key in a.keys.split(",")), f"`{a.name}`", a.help)
+        for a in actions
+    )
+    return _table(("Keys", "Action", "What it does"), rows)
+
+
+def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    lines = [head, ["---"] * len(head), *rows]
+    return "\n".join(f"| {' | '.join(map(_cell, line))} |" for line in lines) + "\n"
+
+
+def _cell(text: str) -> str:
+    """On one line; what Markdown would take for a sign of its own is shown, but in code."""
+    text = " ".join(text.split()).replace("|", "\\|")
+    return text if text.startswith("`") else text.replace("<", "&lt;").replace("*", "\\*")
+
+
+def unexplained() -> set[str]:
+    """The words of the notation that have no line in the table."""
+    return set(WORDS) - {line.split()[0] for line, _ in NOTATION}
+
+
+def main() -> None:
+    for name, page in PAGES.items():
+        (HERE / name).write_text(page(), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

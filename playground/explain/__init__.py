@@ -1,0 +1,1 @@
+"""The page that `playground explain` prints for a protocol."""

@@ -1,1 +1,0 @@
-"""Open formats: histories and runs that other tools write, or read."""

@@ -1,0 +1,281 @@
+"""Challenges: what is to be brought about, by which means, and whether a run has done so.
+
+The goal is a line that begins a search, such as `search agreement crashes=0 forgeries=2`.  So it
+says what counts as solved and what may go wrong how often, and the search itself finds the par.
+
+A move is whatever happens at a node: something arrives, a timer fires, it crashes or comes back.
+Forging or copying a message is none, but its arrival is.  A search counts in the same way.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+from typing import NamedTuple
+
+from playground.catalog.scenario import Challenge, ScenarioFile
+from playground.core.programs import next_inputs
+from playground.core.step import Step, perform
+from playground.grading.strategy_lies import count_lies
+from playground.scripts.conditions import read as read_condition
+from playground.scripts.playback import Playback
+from playground.scripts.save import script
+from playground.session.long_run import run_in_parts
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import CrashInStep
+from playground.session_search.counterexample import follow
+from playground.session_search.search_request import BUDGETS, pursue, read, spelled, usual
+from playground.text.commands import RunCommand
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
+from playground.values import Map, replace
+
+MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
+FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
+"""Nobody has to be allowed these."""
+
+BUDGET = {
+    "crash": "crashes",
+    "recover": "recoveries",
+    "fire": "timers",
+    "drop": "drops",
+    "duplicate": "copies",
+    "replay": "copies",
+    "corrupt": "traitors",
+    "forge": "forgeries",
+    "edit": "forgeries",
+    "clock": "drifts",
+}
+"""The bound of a search that limits a word of the notation."""
+
+ANY_VIOLATION = "a property is violated"
+
+COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
+"""Assumptions that a solution may leave, as far as the bounds allow the faults that do so."""
+
+
+class Grade(NamedTuple):
+    """How a run does; `wrong` says why it is no solution, "" if it is one.  It may have
+    `reached` the goal by means that are not allowed."""
+
+    moves: int
+    par: int
+    wrong: str = ""
+    reached: bool = False
+
+
+class Task:
+    """A challenge on its protocol.  Raises BadInput for one that makes no sense."""
+
+    def __init__(self, file: ScenarioFile) -> None:
+        if file.scenario.challenge is None:
+            raise BadInput(f"{file.path.name} is not a challenge: it has no table [challenge]")
+        self.file = file
+        self.challenge: Challenge = file.scenario.challenge
+        begun = _begun(file)
+        self.start = begun.state
+        self._property = begun.protocol.property
+        try:
+            self.request = read(begun, self.challenge.goal)
+            if self.request.verb == "fuzz":
+                raise BadInput("fuzz is not a goal; use search, reach, way or show")
+        except BadInput as error:
+            raise error.at(file.place("challenge", "goal")) from None
+        self.limits = usual(begun, self.request) | self.request.given
+
+    @property
+    def goal(self) -> str:
+        """What is to be brought about: "agreement is violated"."""
+        request = self.request
+        if request.verb != "search":
+            return request.what
+        found = [self._property(name) for name in request.what.split()]
+        ends = {
+            p.name: "can't be reached" if p.kind == "eventually" else "is violated" for p in found
+        }
+        return " or ".join(f"{name} {end}" for name, end in ends.items()) or ANY_VIOLATION
+
+    @property
+    def means(self) -> str:
+        """What may go wrong how often."""
+        known = [name for name in BUDGETS if self.limits.get(name, 0) != 0]
+        if not (self.limits["crashes"] or self.start.world.down):
+            known = [name for name in known if name != "recoveries"]
+        return ", ".join(f"{name} {spelled(self.limits[name])}" for name in known) or "nothing"
+
+    def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
+        """Replay lines from the initial state until they reach the goal; the rest is ignored.
+
+        Raises BadInput if they take more than `max_steps` steps after the challenge's own.
+        """
+        session, last = _begun(self.file, script=False), self.start.step + max_steps
+        try:
+            for line in lines:
+                if self._reaches_goal(session, line, last) or session.state.step > last:
+                    break
+        except BadInput as error:
+            return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
+        if session.state.step > last:
+            raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
+        return self.judge(session)
+
+    def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
+        """Execute a line. If it reaches the goal, leave the session at the step that did."""
+        command, checked = parse(line), session.state.step
+        parts: Iterable[object]
+        if isinstance(command, RunCommand):
+            steps = min(command.steps, last + 1 - checked)
+            parts = chain(run_in_parts(session, replace(command, steps=steps)), [None])
+        else:
+            parts = [session.do(command)]
+        for _ in parts:
+            if session.state.step > max(checked, self.start.step):
+                reached = self._first_goal_step(session, max(checked, self.start.step))
+                if reached is not None:
+                    session.history.go(max(reached, self.start.step))
+                    return True
+            checked = session.state.step
+        return self.start.step < checked <= last and self._is_stuck(session)
+
+    def judge(self, session: Session) -> Grade:
+        """The run that led a session of this challenge to where it is."""
+        first, par = self.start.step, self.challenge.par
+        if session.state.step < first or session.history.at(first).world != self.start.world:
+            return Grade(0, par, "it does not begin as the challenge does")
+        reached = self._reached(session)
+        if reached is not None and reached <= first:
+            return Grade(0, par, "the goal already holds before the first move", reached=True)
+        done = script(session)[first:reached]
+        moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
+        asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
+        lies = count_lies(session.history, first, first + len(done))
+        wrong = next(self._overspent(done, lies), "") or next(self._outside(session, reached), "")
+        if not all(_is_due(session, step) for step in asked):
+            wrong = "nobody may be asked anything else"
+        if self._took_too_long(session, reached):
+            wrong = f"it takes longer than {self.limits['horizon']}"
+        if reached is None:
+            wrong = wrong or f"the goal is not reached: {self.goal}"
+        return Grade(moves, par, wrong, reached is not None)
+
+    def prove(self) -> Grade | None:
+        """The grade of a shortest solution; None if the search finds none within its bounds."""
+        session = _begun(self.file)
+        found = pursue(session, self.request)
+        if found.result.violation is None:
+            return None
+        follow(session, found.actions)
+        return self.judge(session)
+
+    def _reached(self, session: Session) -> int | None:
+        """Return the step that reached the goal, if one did."""
+        reached = self._first_goal_step(session, self.start.step)
+        return session.state.step if reached is None and self._is_stuck(session) else reached
+
+    def _first_goal_step(self, session: Session, since: int) -> int | None:
+        """Check the goals that single states decide. States before `since` are known to fail."""
+        states = _states(session, since)
+        if self.request.verb == "way":
+            holds = read_condition(session, self.request.what).holds
+            return next((state.step for state in states if holds(state)), None)
+        names = self._goal_properties(session)
+        if self.request.verb == "reach":
+            return next((state.step for state in states if names <= set(state.goals)), None)
+        return min((b.step for b in session.state.broken if b.property in names), default=None)
+
+    def _is_stuck(self, session: Session) -> bool:
+        """Check whether a liveness property that is to be broken can no longer be reached."""
+        if self.request.verb != "search":
+            return False
+        liveness = {p.name for p in session.properties if p.kind == "eventually"}
+        names = liveness & self._goal_properties(session)
+        return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
+
+    def _goal_properties(self, session: Session) -> set[str]:
+        named = {self._property(name).name for name in self.request.what.split()}
+        return named or {p.name for p in session.properties if p.kind != "eventually"}
+
+    def _took_too_long(self, session: Session, reached: int | None) -> bool:
+        """In models with clocks."""
+        begun = self.start.world.time
+        end = session.history.at(session.state.step if reached is None else reached).world.time
+        horizon = self.limits.get("horizon")
+        if begun is None or end is None or horizon is None:
+            return False
+        return bool(end.now - begun.now > horizon)
+
+    def _overspent(self, lines: Sequence[str], lies: int) -> Iterator[str]:
+        """The faults that are not allowed, or not so often."""
+        faults = [line for line in lines if line.split()[0] not in FREE]
+        budgets = [_budget(line) for line in faults]
+        used = Counter(budgets) + Counter(forgeries=lies)
+        for line, budget in zip(faults, budgets, strict=True):
+            limit = self.limits.get(budget, 0)
+            if limit == 0:
+                yield f"not allowed: {line}"
+            elif limit is not None and used[budget] > limit:
+                yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
+        if lies > (limit := self.limits["forgeries"] or 0):
+            yield f"a strategy's lies count as forgeries: it uses {lies}, and the limit is {limit}"
+
+    def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
+        """What the search for the par never does, such as to end a round before its messages have
+        arrived.  Where there are traitors, only they forge."""
+        traitors = self.limits["traitors"] or self.start.world.corrupt
+        allowed = COUNTED if traitors else COUNTED | {"auth"}
+        last = session.state.step if reached is None else reached
+        for left in session.state.outside:
+            if self.start.step < left.step <= last and left.breach.assumption not in allowed:
+                yield f"step {left.step} is outside the model: {left.breach.what}"
+
+
+def _begun(file: ScenarioFile, script: bool = True) -> Session:
+    """A session of its own, after the script or before it."""
+    playback = Playback(file)
+    for _ in playback.play(None if script else 0):
+        pass
+    return playback.session
+
+
+def _states(session: Session, since: int) -> Iterator[State]:
+    yield session.history.at(since)
+    for _, result in session.history.walk(since + 1, session.state.step):
+        yield result.state
+
+
+def _budget(line: str) -> str:
+    """The bound that limits this line; "" if none allows it.  Links copy a message only for its
+    own receiver."""
+    verb = line.split()[0]
+    return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
+
+
+def _is_move(line: str) -> bool:
+    """A crash in the middle of a step is one move with it."""
+    return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
+
+
+def _crashes_after_all(session: Session, first: int, last: int) -> int:
+    """How many crashes "in the middle" of the steps after `first` let all effects happen.  Those
+    are plain crashes, and moves of their own."""
+    history, count = session.history, 0
+    for step, result in history.walk(first + 1, last):
+        again = isinstance(history.deed(step), CrashInStep)
+        before = history.at(step - 2 if again else step - 1).world
+        burnt = again or any(each.pid in before.fuses for each in result.step.node_steps)
+        if burnt and result.action is not None:
+            whole = perform(replace(before, fuses=Map()), result.action)
+            count += _effects(whole) == _effects(result.step)
+    return count
+
+
+def _effects(step: Step) -> int:
+    return sum(1 for each in step.node_steps for _ in each.effects)
+
+
+def _is_due(session: Session, step: int) -> bool:
+    """Is this the next input of a client that the challenge has given several?"""
+    return session.history.deed(step) in next_inputs(session.history.at(step - 1).world)

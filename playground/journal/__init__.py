@@ -1,0 +1,1 @@
+"""The on-disk record of a session's commands, and resuming or reloading from it."""

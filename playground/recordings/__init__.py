@@ -1,0 +1,1 @@
+"""Readers for histories recorded by Jepsen, Knossos and Porcupine."""

@@ -1,0 +1,113 @@
+"""Sets, counters and queues in recorded histories."""
+
+from __future__ import annotations
+
+from collections import Counter as Counted
+from collections.abc import Hashable
+from functools import cached_property
+from typing import Any
+
+from playground.histories.containers import Counter, FifoQueue, GrowingSet, UnorderedQueue
+from playground.histories.history import UNKNOWN, Operation
+from playground.recordings.entries import Entry
+from playground.recordings.model import HistoryModel
+from playground.text.errors import BadInput
+from playground.values import Map, text
+
+
+class SetModel(HistoryModel):
+    """`:add 3`, and `:read` with all elements, as a set or a list."""
+
+    name = "set"
+    calls = ("add", "read")
+
+    def start(self, init: Hashable) -> GrowingSet:
+        return self._empty.holding(_elements(init))
+
+    @cached_property
+    def _empty(self) -> GrowingSet:
+        """All sets of a history number their elements alike."""
+        return GrowingSet()
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "read" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return _elements(entry.value)
+
+
+def _elements(value: Hashable) -> frozenset[Hashable]:
+    if value is None:
+        return frozenset()
+    if not isinstance(value, (tuple, frozenset)):
+        raise BadInput(
+            f"a set holds a list of elements, as in #{{1 2}} or [1 2], not {text(value)}"
+        )
+    return frozenset(value)
+
+
+class CounterModel(HistoryModel):
+    """`:add 3`, and `:read` with the sum."""
+
+    name = "counter"
+    calls = ("add", "read")
+
+    def start(self, init: Hashable) -> Counter:
+        return Counter(0 if init is None else _number(init))
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "read" or entry.value is None else _number(entry.value)
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return 0 if entry.value is None else _number(entry.value)
+
+
+def _number(value: Hashable) -> int:
+    if not isinstance(value, int):
+        raise BadInput(f"a counter needs an integer, not {text(value)}")
+    return value
+
+
+class QueueModel(HistoryModel):
+    """`:enqueue 3`, and `:dequeue` with the element, nil if the queue was empty."""
+
+    name = "queue"
+    calls = ("enqueue", "dequeue")
+
+    def start(self, init: Hashable) -> FifoQueue:
+        return FifoQueue(_listed(init))
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "dequeue" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        return entry.value if entry.f == "dequeue" else UNKNOWN
+
+
+def _listed(init: Hashable) -> tuple[Hashable, ...]:
+    if init is not None and not isinstance(init, tuple):
+        raise BadInput(f"a queue holds a list of elements, as in [1 2], not {text(init)}")
+    return init or ()
+
+
+class UnorderedQueueModel(HistoryModel):
+    """An answer that the queue was empty is checked only if the model is strict."""
+
+    name = "unordered-queue"
+    calls = ("enqueue", "dequeue")
+
+    def start(self, init: Hashable) -> UnorderedQueue:
+        return UnorderedQueue(Map(Counted(_listed(init))), self.strict)
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "dequeue" and entry.type != "ok" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        return True
+
+    def unchecked_reads(self, op: Operation) -> int:
+        return int(op.f == "dequeue" and op.value is None and not self.strict)

@@ -1,0 +1,47 @@
+"""Reads a file of text as people save it: in UTF-8 or UTF-16, with any kind of line end."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from playground.recordings.places import Source
+from playground.text.encodings import decoded
+from playground.text.errors import BadInput, Place
+
+LARGEST = 100_000_000
+"""Bytes of a file, about 700,000 operations: they need 1.5 GB of memory."""
+
+BINARY = {
+    b"JEPSEN": "this is a .jepsen file, which only Jepsen reads; give the history.edn beside it",
+    b"\x1f\x8b": "this file is compressed; unpack it with gunzip first",
+    b"PK\x03\x04": "this file is a zip archive; unpack it first",
+}
+"""Files that are no text, by their first bytes."""
+
+
+def open_source(path: Path) -> Source:
+    """Its text, with "\\n" at the end of each line; "-" is read from a pipe.  Raises BadInput."""
+    content = _content(path)
+    if len(content) > LARGEST:
+        raise BadInput(
+            f"{path} has more than {LARGEST // 1_000_000} MB; judge a part of it, or key by key"
+        )
+    for begin, sentence in BINARY.items():
+        if content.startswith(begin):
+            raise BadInput(sentence, Place(str(path)))
+    text = decoded(content, str(path))
+    return Source(text.replace("\r\n", "\n").replace("\r", "\n"), str(path))
+
+
+def _content(path: Path) -> bytes:
+    """One byte more than is allowed, at most: a device or a pipe may never end."""
+    try:
+        if str(path) == "-":
+            return sys.stdin.buffer.read(LARGEST + 1)
+        with path.open("rb") as file:
+            return file.read(LARGEST + 1)
+    except OSError as failed:
+        raise BadInput(f"{path} can't be read: {failed.strerror or failed}") from None
+    except ValueError as failed:  # a path with a null byte
+        raise BadInput(f"{str(path)!r} can't be read: {failed}") from None

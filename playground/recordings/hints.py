@@ -1,0 +1,95 @@
+"""Hints on a recording: a wrong initial state or outcome, and reads that went unchecked."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from dataclasses import replace
+from typing import Any
+
+from playground.histories.errors import BadHistory
+from playground.histories.history import Judgement, Operation, named, until
+from playground.histories.linear import Linearity, linearizable
+from playground.histories.objects import Sequential
+from playground.recordings.edn import written
+from playground.recordings.jepsen import Recording
+from playground.text.english import quantity
+from playground.text.shell import quote
+from playground.values import Map
+
+PATIENCE = 1.0
+"""Seconds for each hint, at most."""
+
+
+def hints(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
+    return [*_repairs(recording, judged, seconds), *_unchecked(recording)]
+
+
+def _unchecked(recording: Recording) -> Iterator[str]:
+    if lines := recording.unchecked:
+        where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
+        yield (
+            f"{quantity(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
+            "counts as unknown, as in Knossos. This can hide lost data; --strict checks such reads."
+        )
+
+
+def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
+    """Sentences about what would make the history linearizable up to the clash, if anything."""
+    if not isinstance(judged, Linearity) or judged.holds is not False:
+        return []
+    seconds = min(seconds, PATIENCE)
+    try:
+        found = [*_failed(recording, judged, seconds)] or [*_initial(recording, judged, seconds)]
+    except BadHistory:  # too large to be judged again
+        found = []
+    if recording.untimely:
+        found.append(
+            f"The order is that of :index, which :time contradicts in line {recording.untimely}. "
+            "If :index only numbers the lines, remove it."
+        )
+    if recording.guessed and recording.model == "queue":
+        found.append("If this queue need not keep the order, --model unordered-queue says so.")
+    return found
+
+
+def _failed(recording: Recording, judged: Linearity, seconds: float) -> Iterator[str]:
+    """Operations that are marked as failed, but must have happened."""
+    clash = judged.prefix[-1]
+    part = [op for op in recording.operations if op.key == clash.key]
+    known = until(part, clash.responded or 0)
+    failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
+    if not failed:
+        return
+    doubtful = [_unknown(op) if op.outcome == "fail" else op for op in known]
+    order = linearizable(doubtful, recording.obj.at(clash.key), seconds).order
+    for op in order:
+        if wrong := failed.get((op.process, op.invoked)):
+            yield (
+                f"But line {recording.lines[wrong.responded or 0]} says with :fail that the "
+                f"{wrong.f} of {named(wrong.process)} never happened, and if it did, these answers "
+                "can be explained. An unknown outcome, as after a timeout, is :info."
+            )
+            return
+
+
+def _unknown(op: Operation) -> Operation:
+    return replace(op, outcome="info", responded=None)
+
+
+def _initial(recording: Recording, judged: Linearity, seconds: float) -> Iterator[str]:
+    clash = judged.prefix[-1]
+    obj = recording.obj.at(clash.key)
+    state = obj.needed(clash)
+    if state is None or state == obj.initial:
+        return
+    if linearizable(judged.prefix, replace(obj, initial=state), seconds):
+        yield f"If it held this from the beginning, say so with {_option(obj, state, clash.key)}."
+
+
+def _option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
+    """ "--init 0", or for one key "--init '{5 0}' (or --init 0 for all keys)"."""
+    value = obj.value(state)
+    plain = f"--init {quote('locked' if value is True else written(value))}"
+    if key is None:
+        return plain
+    return f"--init {quote(written(Map({key: value})))}, or {plain} for all keys"

@@ -1,0 +1,79 @@
+"""What the entries of a recorded history mean to the object that was tested."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
+
+from playground.histories.history import UNKNOWN, Operation
+from playground.histories.objects import Keyed, Sequential
+from playground.recordings.edn import Symbol, read
+from playground.recordings.entries import Entry, name
+from playground.recordings.maps import frozen
+from playground.recordings.places import Source
+from playground.text.errors import BadInput
+from playground.values import Map
+
+
+@dataclass
+class HistoryModel:
+    """A model says which calls belong to it, what is passed to them, and what their answers say.
+
+    entries  all of the history
+    init     what was given as the first state, if anything: one for all keys, or a map of them
+    strict   whether a read of nil is always checked
+    """
+
+    entries: Sequence[Entry]
+    init: str | None = None
+    strict: bool = False
+    obj: Sequential[Any] = field(init=False)
+    name: ClassVar[str]
+    calls: ClassVar[tuple[str, ...]]
+    keyed: ClassVar[bool] = True
+    """May values begin with a key?"""
+
+    def __post_init__(self) -> None:
+        given = None if self.init is None else first_state(self.init)
+        keys = {name(e.key): e.key for e in self.entries if e.key is not None}
+        if isinstance(given, Map) and any(name(key) in keys for key in given):
+            states = ((keys.get(name(k), k), self.start(held).initial) for k, held in given.items())
+            self.obj = Keyed(Map(states), self.start(None))
+        else:
+            self.obj = self.start(given)
+
+    def start(self, init: Hashable) -> Sequential[Any]:
+        """The object in its first state; `init` is None if it was not given, or nil."""
+        raise NotImplementedError
+
+    def argument(self, entry: Entry) -> Hashable:
+        """What is passed, as a call or its answer tells it; None if it does not."""
+        return entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        """What an "ok" says."""
+        return UNKNOWN
+
+    def unchecked_reads(self, op: Operation) -> int:
+        """Count the reads in a successful operation whose results constrain nothing."""
+        return int(op.f == "read" and op.result is UNKNOWN)
+
+
+def first_state(words: str) -> Hashable:
+    """A value as somebody types it: EDN, JSON, or a bare word, which is a text.
+
+    Raises BadInput if it is none.
+    """
+    try:
+        return frozen(json.loads(words))
+    except (ValueError, RecursionError):
+        pass
+    forms = read(Source(words, "--init"))
+    if len(forms) != 1:
+        raise BadInput(f"--init needs one value, such as 0, nil or {{:x 0}}, not {words!r}")
+    value = forms[0].value
+    return (
+        value.name if isinstance(value, Symbol) and value.name not in ("true", "false") else value
+    )

@@ -1,0 +1,48 @@
+"""The objects whose recorded histories can be judged, by their names."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from playground.recordings.container_models import (
+    CounterModel,
+    QueueModel,
+    SetModel,
+    UnorderedQueueModel,
+)
+from playground.recordings.entries import Entry
+from playground.recordings.keys import by_key
+from playground.recordings.lock_models import MutexModel, OwnedMutexModel
+from playground.recordings.model import HistoryModel
+from playground.recordings.register_models import (
+    CasRegisterModel,
+    KeyValueModel,
+    MultiRegisterModel,
+    RegisterModel,
+)
+
+MODELS: dict[str, type[HistoryModel]] = {
+    model.name: model
+    for model in (
+        RegisterModel,
+        CasRegisterModel,
+        KeyValueModel,
+        MultiRegisterModel,
+        MutexModel,
+        OwnedMutexModel,
+        SetModel,
+        CounterModel,
+        QueueModel,
+        UnorderedQueueModel,
+    )
+}
+
+
+def guess(found: Sequence[Entry]) -> str | None:
+    """The first model that has all of these calls; the answers tell a counter from a set."""
+    calls = {entry.f for entry in found}
+    possible = [name for name, model in MODELS.items() if calls <= set(model.calls)]
+    if possible[:1] == ["set"]:
+        results = (entry.value for entry in by_key(list(found)) if entry.f == "read")
+        return "counter" if any(isinstance(result, int) for result in results) else "set"
+    return possible[0] if possible else None

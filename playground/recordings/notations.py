@@ -1,0 +1,52 @@
+"""The notations of recorded histories, told apart by what is in the file."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from typing import Literal, NamedTuple
+
+from playground.recordings.entries import EXAMPLE, Entry, clipped
+from playground.recordings.logs import from_log, is_log, without_colours
+from playground.recordings.maps import from_edn, from_json
+from playground.recordings.places import Source
+from playground.text.errors import BadInput
+
+Notation = Literal["EDN", "JSON", "log"]
+READERS: dict[Notation, Callable[[Source, list[int]], Iterator[Entry]]] = {
+    "EDN": from_edn,
+    "JSON": from_json,
+    "log": from_log,
+}
+
+
+class ParsedHistory(NamedTuple):
+    """What the clients did, in the order of the file, and the lines that say nothing of it."""
+
+    notation: Notation
+    entries: list[Entry]
+    skipped: tuple[int, ...]
+
+
+def contents(source: Source) -> ParsedHistory:
+    """Raises BadInput, with the place."""
+    plain = without_colours(source.text)
+    notation = _notation(plain)
+    if notation == "log":
+        source = Source(plain, source.file)
+    skipped: list[int] = []
+    found = list(READERS[notation](source, skipped))
+    if not found and skipped:
+        line = source.text[skipped[0] :].partition("\n")[0]
+        raise source.bad(
+            f"expected an operation such as {EXAMPLE}, not {clipped(line)}", skipped[0]
+        )
+    if not found:
+        raise BadInput(f"{source.file} holds no operations")
+    return ParsedHistory(notation, found, tuple(dict.fromkeys(map(source.line, skipped))))
+
+
+def _notation(string: str) -> Notation:
+    if is_log(string):
+        return "log"
+    return "JSON" if re.search(r'(?m)^\s*\[?\s*\{\s*"', string) else "EDN"

@@ -1,0 +1,1 @@
+"""Seeded runs of a protocol without a script, and their statistics."""
