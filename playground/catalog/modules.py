@@ -27,6 +27,7 @@ NEEDED = frozenset({"msgspec", "platformdirs", "playground", "rich", "textual", 
 
 _STARTED = time()
 _refusal: ContextVar[str] = ContextVar("refusal", default="")
+_confinement: list[Path] = []
 
 
 @contextmanager
@@ -37,6 +38,11 @@ def files_refused(advice: str) -> Iterator[None]:
         yield
     finally:
         _refusal.reset(token)
+
+
+def confine_to(folder: Path) -> None:
+    """Refuse Python files outside this folder for the rest of the process."""
+    _confinement.append(folder.resolve())
 
 
 def imported(name: str) -> ModuleType:
@@ -93,6 +99,8 @@ def from_file(path: Path, again: bool = True) -> ModuleType:
     of these files has changed; the same holds for the file itself, if not `again`."""
     if advice := _refusal.get():
         raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
+    if not all(path.resolve().is_relative_to(folder) for folder in _confinement):
+        raise BadInput(f"{path.name} is not one of the protocols that are shared here")
     if not path.is_file():
         raise BadInput(f"there is no file {path}")
     if path.stem in sys.stdlib_module_names:

@@ -36,9 +36,10 @@ def command(
 
 
 def _path(what: str) -> Path:
-    from platformdirs import user_data_path, user_log_path
+    from platformdirs import user_log_path
 
     from playground.config import config_path, themes_path
+    from playground.folders import data_folder
 
     match what:
         case "config":
@@ -46,6 +47,6 @@ def _path(what: str) -> Path:
         case "themes":
             return themes_path()
         case "data":
-            return user_data_path("playground", appauthor=False)
+            return data_folder()
         case _:
             return user_log_path("playground", appauthor=False)

@@ -6,7 +6,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from platformdirs import user_state_path
+from playground.folders import state_folder
 
 KEPT = 500
 """How many lines are kept."""
@@ -14,7 +14,7 @@ KEPT = 500
 
 def path() -> Path:
     """The user's state folder of the system."""
-    return user_state_path("playground", appauthor=False) / "typed.txt"
+    return state_folder() / "typed.txt"
 
 
 def typed() -> list[str]:

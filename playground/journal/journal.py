@@ -245,6 +245,12 @@ def resume(path: Path) -> Resumed:
     return resumed
 
 
+def catch_up(resumed: Resumed, lines: Sequence[str]) -> Resumed:
+    """Replay the lines that another session has appended to the journal since it was resumed."""
+    task = LongTask("", 0, _again(resumed.path, resumed.session, resumed.playback, lines))
+    return task.finish() or resumed
+
+
 def _header(session: Session, playback: Playback | None) -> dict[str, Any]:
     return {
         "title": playback.scenario.title if playback else session.protocol.title,

@@ -8,9 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from platformdirs import user_data_path
-
 from playground.catalog.settings import assignments
+from playground.folders import data_folder
 from playground.journal.locks import try_lock
 from playground.values import Record
 
@@ -27,7 +26,7 @@ DAMAGED = re.compile("[\udc80-\udcff]")
 
 def folder() -> Path:
     """Where journals are kept: the user's data folder of the system."""
-    return user_data_path("playground", appauthor=False) / "journals"
+    return data_folder() / "journals"
 
 
 class LastSession(Record):

@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from platformdirs import user_data_path
+from playground.folders import data_folder
 
 HOURS = 4
 """A lecture that goes on after so long a break is another one."""
@@ -34,7 +34,7 @@ class LecturePlace(NamedTuple):
 
 
 def file() -> Path:
-    return user_data_path("playground", appauthor=False) / "lecture.json"
+    return data_folder() / "lecture.json"
 
 
 def tell(here: LecturePlace) -> None:

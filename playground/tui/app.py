@@ -17,6 +17,7 @@ from playground.catalog import comparisons, courses
 from playground.config import Config
 from playground.text.errors import BadInput
 from playground.text.styled_text import visible
+from playground.tui import host
 from playground.tui.base_app import BaseApp
 from playground.tui.keys.actions import MENU, key_of
 from playground.tui.lazy import later
@@ -234,7 +235,7 @@ class Playground(BaseApp):
             self.pop_screen()
         elif self._came_from_session:
             self._resume(last_left())
-        else:
+        elif "quit" not in host.current.hidden:
             self.notify(f"{key_of('quit', MENU)} leaves", markup=False)
 
     def _resume(self, resuming: LongTask[Resumed]) -> None:

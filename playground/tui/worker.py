@@ -1,4 +1,4 @@
-"""A child process that searches, as the screen has it: asked, listened to, and ended."""
+"""Runs the screen's searches in the background."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import pickle
 import subprocess
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 from playground.text.errors import BadInput
 from playground.tui.lazy import later
@@ -20,15 +20,30 @@ else:
     job = later("playground.session_search.job")
 
 GRACE = 2.0
-"""Seconds that a process has to end by itself."""
+"""Seconds that a process gets to exit before it is killed."""
 
 
 class Lost(BadInput):
-    """The process has ended before it answered."""
+    """The worker ended before it answered."""
+
+
+class SearchWorker(Protocol):
+    """Answers one request at a time, without blocking the screen."""
+
+    async def ask(
+        self, request: SearchTask, progress: Callable[[Progress], None] = ...
+    ) -> SearchUpdate:
+        """Return the answer to a request.  Raises Lost."""
+
+    def kill(self) -> None:
+        """Abandon the open request, which raises Lost."""
+
+    async def close(self) -> None:
+        """Abandon the open request, and wait until the worker has stopped."""
 
 
 class Worker:
-    """Started when it is first asked, and kept for the next time.  One question at a time."""
+    """A SearchWorker in a child process, which starts with the first request and is reused."""
 
     def __init__(self) -> None:
         self._process: asyncio.subprocess.Process | None = None
@@ -37,13 +52,11 @@ class Worker:
 
     @property
     def pid(self) -> int | None:
-        """Of the process, if there is one."""
         return self._process.pid if self._process else None
 
     async def ask(
         self, request: SearchTask, progress: Callable[[Progress], None] = lambda _: None
     ) -> SearchUpdate:
-        """Raises Lost."""
         process = None
         try:
             process = await self._started()
@@ -60,7 +73,6 @@ class Worker:
             raise Lost(f"the search is lost, since its process has ended{how}") from error
 
     def kill(self) -> None:
-        """At once; a question that is open is Lost, and the next one has a process of its own."""
         process, self._process = self._process, None
         self._kills += 1
         if process is not None:
@@ -69,7 +81,6 @@ class Worker:
             ending.add_done_callback(self._ending.discard)
 
     async def close(self) -> None:
-        """When this is over, so is the process, and so are those that were killed."""
         self.kill()
         await asyncio.gather(*self._ending)
 
@@ -82,14 +93,14 @@ class Worker:
                 stdout=subprocess.PIPE,
                 stderr=subprocess.DEVNULL,
             )
-            if kills != self._kills:  # this one was meant, too
+            if kills != self._kills:  # killed while it was starting
                 await _end(process)
                 raise Lost("the search was stopped as it began")
             self._process = process
         return process
 
     async def _ended(self, process: asyncio.subprocess.Process | None) -> str:
-        """How."""
+        """End the process, and describe its exit status."""
         if process is None:
             return ""
         if self._process is process:
@@ -100,8 +111,8 @@ class Worker:
 
 
 async def _end(process: asyncio.subprocess.Process) -> None:
-    """By the end of its input.  To kill it is the last resort, as that takes the exit status away
-    from asyncio, which would complain on the terminal."""
+    """End a process by closing its input.  Killing is the last resort: asyncio may then miss the
+    exit status and print a warning."""
     if process.stdin is not None:
         process.stdin.close()
     try:

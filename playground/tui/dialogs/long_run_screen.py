@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from time import perf_counter, thread_time
+import time
+from time import perf_counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from textual.app import ComposeResult
@@ -27,6 +28,8 @@ SHORT = 0.2
 the processor for do not count: what is short is so on a busy machine, too."""
 
 COLUMNS = 56
+
+thread_time = getattr(time, "thread_time", perf_counter)  # a browser has no clock of CPU time
 
 
 def stops(key: str, does: str) -> Line:

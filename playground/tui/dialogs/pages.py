@@ -19,7 +19,7 @@ from playground.text.command_help import NOTATION, SCREEN
 from playground.text.styled_text import line, prose, visible, width
 from playground.text.terms import TERMS, explained
 from playground.tui.dialogs.pick_screen import Item
-from playground.tui.keys.actions import GROUPS, UserAction
+from playground.tui.keys.actions import GROUPS, UserAction, offered
 from playground.tui.keys.keynames import printed
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.prose import StoryPane
@@ -131,7 +131,7 @@ def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
 def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list[Item]:
     """The pane that has the keys; every action with its keys, by groups; commands; signs."""
     items = pane_help(pane)
-    rows = [*_rows(actions)]
+    rows = [*_rows(offered(actions))]
     keys = max(KEYS, *(len(row.keys) for row in rows))
     for group, title in GROUPS.items():
         own = [row for row in rows if row.group == group]

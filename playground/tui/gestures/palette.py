@@ -12,7 +12,7 @@ from textual.fuzzy import Matcher
 
 from playground.text.styled_text import visible
 from playground.text.terms import TERMS
-from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, PLAY
+from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, PLAY, offered
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
@@ -35,7 +35,7 @@ class CommandProvider(Provider):
 
     def _entries(self) -> Iterator[tuple[str, Callable[[], Any], str]]:
         screen = self.screen
-        for action in SCREENS.get(type(screen).__name__, ()):
+        for action in offered(SCREENS.get(type(screen).__name__, ())):
             if action.id != "app.command_palette":
                 name = f"{action.label} ({action.key})"
                 yield name, partial(screen.run_action, action.id), action.help

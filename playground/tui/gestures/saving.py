@@ -13,9 +13,9 @@ from playground.forms.form import Form, free
 from playground.scripts.save import file_of
 from playground.text.encodings import text_or_nothing
 from playground.text.errors import BadInput
-from playground.text.shell import quote
 from playground.text.styled_text import Line, line, visible
 from playground.text.writing import has_content
+from playground.tui import host
 from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
 from playground.tui.gestures.part import Part
@@ -42,7 +42,7 @@ class Saving(Part):
     def save(self, name: str) -> str | None:
         """Save under this name; return the error, if it is known at once."""
         try:
-            path = file_of(name)
+            path = _target(name)
             if not self._needs_consent(path):
                 return self._write(path)
         except BadInput as error:
@@ -76,7 +76,7 @@ class Saving(Part):
 
     def _warning(self, _: Form, values: dict[str, str]) -> list[Line]:
         try:
-            path = file_of(values.get("path", ""))
+            path = _target(values.get("path", ""))
         except BadInput:  # reported when the form is applied
             return []
         return [line(("! ", "warn"), visible(f"{path} exists"))] if has_content(path) else []
@@ -102,9 +102,16 @@ class Saving(Part):
                 return
             self._saved[path] = text_or_nothing(path)
             self.play.query_one(Log).add(line(("saved ", "good"), visible(str(path))))
-            self.play.notice(f"saved: playground play {quote(str(path))}", wrong=False)
+            self.play.notice(host.current.saved(path), wrong=False)
 
         return self.play.commands.wait_for(task, done)
+
+
+def _target(name: str) -> Path:
+    """Return the file that a typed name saves to.  Raises BadInput."""
+    path = file_of(name)
+    host.current.check_save(path)
+    return path
 
 
 def _required(value: str) -> None:

@@ -10,12 +10,13 @@ from playground.session.branch import Branch
 from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, visible
+from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
 from playground.tui.lazy import later
 from playground.tui.widgets.bars import TABBED, Tabs
 from playground.tui.widgets.prose import Log
-from playground.tui.worker import Lost, Worker
+from playground.tui.worker import Lost
 
 if TYPE_CHECKING:
     from playground.forms import search_form
@@ -53,7 +54,7 @@ class Searching(Part):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
-        self._hunter = Worker()
+        self._hunter = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # under way
         self._offer: BackgroundSearch | None = None  # answered, and not looked at yet
 

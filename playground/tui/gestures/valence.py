@@ -9,9 +9,9 @@ from textual.timer import Timer
 
 from playground.protocol.observations import decisions
 from playground.text.errors import BadInput
+from playground.tui import host
 from playground.tui.gestures.part import Part
 from playground.tui.lazy import later
-from playground.tui.worker import Worker
 
 if TYPE_CHECKING:
     from playground.session_search import job
@@ -33,7 +33,7 @@ class Valence(Part):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
-        self._thinker = Worker()
+        self._thinker = host.current.search_worker()
         self._known: dict[tuple[int, int], str] = {}
         self._thinking = False
         self._resting: Timer | None = None

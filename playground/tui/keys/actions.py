@@ -9,6 +9,7 @@ from collections.abc import Iterable
 
 from textual.binding import Binding
 
+from playground.tui import host
 from playground.tui.keys.keynames import printed
 from playground.values import Record, replace
 
@@ -324,6 +325,11 @@ def suited(timing: str, scripted: bool, liars: bool = False) -> list[UserAction]
     return found
 
 
+def offered(actions: Iterable[UserAction]) -> list[UserAction]:
+    """Leave out the actions that can't work where the app runs."""
+    return [action for action in actions if action.id not in host.current.hidden]
+
+
 def bindings(actions: Iterable[UserAction], priority: bool = False) -> list[Binding]:
     """What Textual needs to know of the keys; each has an id, so that it can be remapped."""
     return [
@@ -346,7 +352,7 @@ def key_of(id: str, among: Iterable[UserAction] = PLAY) -> str:
 
 def named(word: str) -> UserAction | None:
     """The play action that a typed word means: its id or its label."""
-    for action in PLAY:
+    for action in offered(PLAY):
         if word.lower() in (action.id, action.label):
             return action
     return None

@@ -12,6 +12,7 @@ from playground.journal.last_session import LastSession, all_left
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, prose, visible
+from playground.tui import host
 from playground.tui.lazy import later
 from playground.values import Record, replace
 
@@ -182,9 +183,23 @@ def _protocol(name: str, title: str) -> MenuEntry:
 def _yours() -> list[MenuEntry]:
     """Other files may be TOML, too, but only a scenario begins with the name of its protocol."""
     preview.cache_clear()  # they may have changed
+    if (offered := host.current.files()) is not None:
+        return [_file(name, family) for name, family in offered.items()]
     files = [path for path in sorted(Path().glob("*.*")) if path.suffix.lower() == ".toml"]
     found = [_scenario(path.name, path, YOURS) for path in files[:MOST] if path.is_file()]
     return [book for book in found if book.protocol]
+
+
+def _file(name: str, family: str) -> MenuEntry:
+    """Describe a protocol, course, comparison or scenario that is given by its path."""
+    path = Path(name)
+    if path.suffix.lower() == ".py":
+        return MenuEntry("protocol", name, family, path.stem, protocol_index.first_line(path), name)
+    if courses.exists(name):
+        return replace(_course(name, path), name=name, family=family)
+    if comparisons.exists(name):
+        return replace(_comparison(name, path), name=name, family=family)
+    return _scenario(name, path, family)
 
 
 def _scenario(name: str, path: Path, family: str) -> MenuEntry:

@@ -24,7 +24,7 @@ from playground.text.styled_text import (
     wrap,
 )
 from playground.text.terms import term_of
-from playground.tui.keys.actions import UserAction, key_of
+from playground.tui.keys.actions import UserAction, key_of, offered
 from playground.tui.lazy import later
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lines import Lines
@@ -190,7 +190,7 @@ class KeyBar(Buttons):
 
     def __init__(self, actions: Sequence[UserAction]) -> None:
         super().__init__(id="keys")
-        self._actions = actions
+        self._actions = offered(actions)
         self._typing = False
 
     def enter(self, pane: str) -> None:
