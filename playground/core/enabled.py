@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from playground.core.actions import Action, Deliver, Elapse, Fire, Tick
-from playground.core.choices import undecided
-from playground.core.faults import time_of
+from playground.core.actions import Action, Ask, Deliver, Elapse, Fire, Tick
+from playground.core.capacity import Full
+from playground.core.errors import CannotStep
+from playground.core.faults import barred, time_of
 from playground.core.network import Envelope
-from playground.core.programs import next_inputs
-from playground.core.room import no_room
+from playground.core.step import perform
 from playground.core.world import World, WorldView
 from playground.protocol import Choice, Instant, Pid, Timer
 
@@ -59,17 +59,27 @@ def undeliverable(world: WorldView, envelope: Envelope) -> str | None:
     return no_room(world, Deliver(envelope))
 
 
-def barred(world: WorldView, envelope: Envelope) -> str | None:
-    """The same, wherever there is room for what its receiver will send."""
-    if world.choosing and (why := undecided(world, envelope.dst)):
-        return why
-    return unreachable(world, envelope)
+def next_inputs(world: WorldView) -> list[Ask]:
+    """What clients that have their answer are asked next, if there is room for what they send."""
+    asks = [
+        Ask(pid, program.inputs[0])
+        for pid, program in world.programs.items()
+        if not (program.busy or pid in world.down or pid in world.choosing)
+    ]
+    if world.rules.model.capacity is None:
+        return asks
+    assert isinstance(world, World), "only the value of a world has links that fill"
+    return [ask for ask in asks if no_room(world, ask) is None]
 
 
-def unreachable(world: WorldView, envelope: Envelope) -> str | None:
-    """Why `envelope` can't arrive before somebody recovers or heals something, or None."""
-    if envelope.dst in world.down:
-        return f"{envelope.dst} is down"
-    if world.cuts and (envelope.src, envelope.dst) in world.cuts:
-        return f"the link {envelope.src}>{envelope.dst} is cut"
+def no_room(world: World, action: Action) -> str | None:
+    """Why this has to wait until there is room, or None if it need not."""
+    if world.rules.model.capacity is None:
+        return None
+    try:
+        perform(world, action)
+    except Full as full:
+        return str(full)
+    except CannotStep:
+        return None
     return None

@@ -5,11 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from playground.core.choices import undecided
 from playground.core.clocks import Time
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
 from playground.core.programs import given_up
-from playground.core.world import World
+from playground.core.world import World, WorldView
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.roles import forgotten
 from playground.values import replace
@@ -77,3 +78,19 @@ def require_up(world: World, pid: Pid) -> None:
     require_known(world, pid)
     if pid in world.down:
         raise NotEnabled(f"{pid} is down")
+
+
+def barred(world: WorldView, envelope: Envelope) -> str | None:
+    """The same, wherever there is room for what its receiver will send."""
+    if world.choosing and (why := undecided(world, envelope.dst)):
+        return why
+    return unreachable(world, envelope)
+
+
+def unreachable(world: WorldView, envelope: Envelope) -> str | None:
+    """Why `envelope` can't arrive before somebody recovers or heals something, or None."""
+    if envelope.dst in world.down:
+        return f"{envelope.dst} is down"
+    if world.cuts and (envelope.src, envelope.dst) in world.cuts:
+        return f"the link {envelope.src}>{envelope.dst} is cut"
+    return None

@@ -6,8 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core.actions import Ask
-from playground.core.room import no_room
-from playground.core.world import Program, World, WorldView
+from playground.core.world import Program, World
 from playground.protocol import Decision, Input, Pid
 from playground.protocol.events import Emit
 from playground.protocol.observations import NodeStep
@@ -17,19 +16,6 @@ from playground.values import Map, replace
 def client(pid: Pid, first: Input, *then: Input) -> Ask:
     """What a workload wants of a node."""
     return Ask(pid, first, then)
-
-
-def next_inputs(world: WorldView) -> list[Ask]:
-    """What clients that have their answer are asked next, if there is room for what they send."""
-    asks = [
-        Ask(pid, program.inputs[0])
-        for pid, program in world.programs.items()
-        if not (program.busy or pid in world.down or pid in world.choosing)
-    ]
-    if world.rules.model.capacity is None:
-        return asks
-    assert isinstance(world, World), "only the value of a world has links that fill"
-    return [ask for ask in asks if no_room(world, ask) is None]
 
 
 def asked(world: World, ask: Ask) -> World:

@@ -19,7 +19,7 @@ from itertools import pairwise
 from types import UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
-from playground.core.enabled import unreachable
+from playground.core.faults import unreachable
 from playground.core.world import World
 from playground.protocol import Instant, Pid, Role, Timer, ranked
 from playground.protocol.events import deadline, moment

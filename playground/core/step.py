@@ -27,11 +27,12 @@ from playground.core.actions import (
     Tick,
 )
 from playground.core.adversary import corrupted, made
+from playground.core.capacity import require_room
 from playground.core.choices import ONE, chosen, open_at, require_decided
 from playground.core.clocks import TRUE, Time
-from playground.core.enabled import barred
 from playground.core.errors import Discarded, HandlerFailed, NotEnabled
 from playground.core.faults import (
+    barred,
     crashed,
     require_known,
     require_up,
@@ -45,7 +46,6 @@ from playground.core.handling import handled
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
 from playground.core.programs import answered, asked
-from playground.core.room import require_room
 from playground.core.world import Rules, World, WorldView
 from playground.protocol import (
     Choice,

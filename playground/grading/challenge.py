@@ -16,7 +16,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from playground.catalog.scenario import Challenge, ScenarioFile
-from playground.core.programs import next_inputs
+from playground.core.enabled import next_inputs
 from playground.core.step import Step, perform
 from playground.grading.strategy_lies import count_lies
 from playground.scripts.conditions import read as read_condition

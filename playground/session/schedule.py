@@ -10,9 +10,7 @@ from playground.core import Crash, Elapse, Fire, Recover, SetClock, Tick, World,
 from playground.core.assumptions import unsent
 from playground.core.choices import options
 from playground.core.crash_bounds import Crashes, budget_of, budgets
-from playground.core.enabled import until_due
-from playground.core.programs import next_inputs
-from playground.core.room import no_room
+from playground.core.enabled import next_inputs, no_room, until_due
 from playground.core.world import WorldView
 from playground.protocol import Instant, Pid, Timer
 from playground.session.state import InFlightMessage, State

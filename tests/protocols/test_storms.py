@@ -13,7 +13,8 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Ask, Fire, NotEnabled, Recover
-from playground.core.programs import client, next_inputs
+from playground.core.enabled import next_inputs
+from playground.core.programs import client
 from playground.protocol import Pid
 from playground.scripts.save import script
 from playground.search.liveness.perfect_detector import beliefs

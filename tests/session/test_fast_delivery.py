@@ -11,9 +11,9 @@ import pytest
 
 from playground.catalog.catalog import ProtocolFile, load, names
 from playground.core import HandlerFailed, begin
+from playground.core.capacity import Full
 from playground.core.monitor import Monitor
 from playground.core.programs import client
-from playground.core.room import Full
 from playground.protocol import (
     Message,
     Model,

@@ -22,8 +22,8 @@ from playground.core import (
     SetClock,
     Tick,
 )
+from playground.core.capacity import first_overfull
 from playground.core.crash_bounds import budget_of
-from playground.core.room import first_overfull
 from playground.protocol import Pid, Signed, Timer
 from playground.search.errors import Raised
 from playground.search.faults import EVERY_POINT, Faults

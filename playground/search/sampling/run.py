@@ -28,7 +28,7 @@ from playground.core import (
     Tick,
 )
 from playground.core.adversary import may_lie
-from playground.core.room import first_overfull
+from playground.core.capacity import first_overfull
 from playground.core.world import moving
 from playground.protocol import Choice, Instant, Pid
 from playground.protocol.observations import Trace

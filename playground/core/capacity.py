@@ -6,8 +6,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
-from playground.core.actions import Action
-from playground.core.errors import CannotStep, NotEnabled
+from playground.core.errors import NotEnabled
 from playground.core.network import Envelope
 from playground.core.world import World
 
@@ -36,18 +35,3 @@ def first_overfull(there: Iterable[Envelope], sent: Iterable[Envelope], capacity
 
 def _lane(envelope: Envelope) -> tuple[str, str, type]:
     return envelope.src, envelope.dst, type(envelope.message)
-
-
-def no_room(world: World, action: Action) -> str | None:
-    """Why this has to wait until there is room, or None if it need not."""
-    from playground.core.step import perform  # which asks this module in turn
-
-    if world.rules.model.capacity is None:
-        return None
-    try:
-        perform(world, action)
-    except Full as full:
-        return str(full)
-    except CannotStep:
-        return None
-    return None
