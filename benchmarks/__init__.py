@@ -1,1 +1,1 @@
-"""Speed, as ratios to a floor measured in the same run: `make bench`."""
+"""Benchmarks, reported as ratios to a baseline measured in the same run: `make bench`."""

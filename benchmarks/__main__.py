@@ -25,10 +25,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m benchmarks")
     parser.add_argument("--only", choices=BENCHMARKS, help="run one of them")
     parser.add_argument(
-        "--scale", type=float, default=1.0, help="of the work; 1 is a million steps"
+        "--scale", type=float, default=1.0, help="workload size; 1 is a million steps"
     )
     wanted = parser.parse_args()
-    print("Processor time.  Each figure stands beside a floor that was measured in the same run.\n")
+    print("CPU time. Each figure is compared with a baseline measured in the same run.\n")
     print(HEADING)
     missed = 0
     for name, benchmark in BENCHMARKS.items():

@@ -1,6 +1,6 @@
-"""What a cluster of two workers on this machine gains, or costs: `python -m benchmarks.cluster`.
+"""Speed-up of a search on two local Dask workers: `python -m benchmarks.cluster`.
 
-Both searches do the same, in turns, and what counts is the time on the wall.
+Local and distributed searches do the same work, alternately, and are compared by wall time.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ Search = Callable[[str], Result]
 
 
 def traitors(cluster: str) -> Result:
-    """A search for each of the generals that may lie."""
+    """Run one search for each general that may be the traitor."""
     quarry = SearchOptions(corrupt=1, forgeries=2, bounds=Bounds(), cluster=cluster)
     return hunt(Session(load("synchronous/om"), {"n": 4}), quarry).result
 
@@ -40,7 +40,7 @@ def walks(cluster: str) -> Result:
 
 
 def measured(name: str, wanted: Search, address: str) -> None:
-    """Compares, when both have been tried once."""
+    """Print the speed-up of a search, after one warm-up run on each side."""
     here, there = wanted(""), wanted(address)
     assert (here.states, here.transitions) == (there.states, there.transitions)
     pairs = [(wanted("").seconds, wanted(address).seconds) for _ in range(ROUNDS)]

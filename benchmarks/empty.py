@@ -1,6 +1,6 @@
-"""An app with nothing on it but a word: the floor of a first screen.
+"""An app that shows one word: the baseline for the time to the first screen.
 
-It stands alone, so that nothing is imported but what it needs.
+It has a module of its own so that it imports nothing else.
 """
 
 from textual.app import App, ComposeResult

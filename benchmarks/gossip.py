@@ -1,9 +1,9 @@
-"""Gossip: every node passes on what it hears, round and round: a treadmill for the engine.
+"""Gossip: an endless workload for the engine, in which every node forwards each message.
 
-Promise  Nobody's clock is behind the number of peers that it has heard of.
-Model    Reliable links.  The number of messages in flight never changes.
-Source   PERFORMANCE.md, section 5: an update of a map, a logical clock, and one message sent, which
-         is about what the handlers of real protocols do.
+Promise  A node's clock is at least the number of peers from which it has received a message.
+Model    Reliable links. The number of messages in flight is constant.
+Why      Each handler updates a map and a logical clock and sends one message, which is about what
+         the handlers of real protocols do.
 """
 
 from playground.protocol import (
@@ -27,7 +27,7 @@ class Rumour(Message):
 
 
 class Gossip(Role):
-    """Tells every rumour to the next of its peers."""
+    """A node that forwards each rumour to one of its peers."""
 
     peers: tuple[Pid, ...]
     rumours: int
@@ -40,14 +40,14 @@ class Gossip(Role):
 
     @upon(Rumour)
     def hear(self, src: Pid, about: int, time: int) -> None:
-        """Note it, let the clock pass it, and pass it on."""
+        """Record the rumour, advance the Lamport clock, and forward the rumour."""
         self.heard |= {src: time}
         self.time = max(self.time, time) + 1
         self.send(Rumour(about, self.time), to=self.peers[self.time % len(self.peers)])
 
 
 def setup(n: int = 5, each: int = 2, times: int = 1) -> Nodes:
-    """n nodes, each of which spreads `each` × `times` rumours."""
+    """Create n nodes, each of which starts `each` × `times` rumours."""
     everybody = pids("n", n)
     return [
         Gossip(pid, tuple(peer for peer in everybody if peer != pid), each * times)
@@ -65,5 +65,5 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 @always(each=Gossip)
 def ahead(node: Gossip) -> Verdict:
-    """A node's clock is not behind the number of peers that it has heard of."""
+    """A node's clock is at least the number of peers from which it has received a message."""
     return node.time >= len(node.heard)

@@ -1,4 +1,4 @@
-"""The rate of a run, as its history grows to a million steps."""
+"""The cost of a step as the history grows to a million steps."""
 
 from __future__ import annotations
 

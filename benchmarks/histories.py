@@ -1,7 +1,7 @@
-"""Judging histories, beside carrying them out; reading them, beside JSON.
+"""The cost of checking histories for linearizability, and of parsing them.
 
-The floor applies the operations to the object in an order that is known to be right.  A judge has
-to find such an order, or to be sure that there is none.
+The baseline applies the operations in a known linearization. The checker has to find such an order,
+or show that there is none. The baseline for parsing is the JSON parser.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ TARGETS = {"cas 170, 5 processes": (50, 300)} | {
     "kv 2000, 10 keys, 50 processes": (200, 400),
     "kv 2000, 1 key, 10 processes": (200, 600),
 }
-"""Times the floor: for a correct history, and for one of which one answer was changed."""
+"""Target ratios to the baseline: for a correct history, and for one with one wrong result."""
 
 READING = 30
-"""Times as long as the JSON reader, which is written in C."""
+"""Target ratio to the JSON parser, which is written in C."""
 
 
 def figures(scale: float) -> Iterator[Figure]:
@@ -36,13 +36,13 @@ def figures(scale: float) -> Iterator[Figure]:
         order = linearizable(history, obj).order
         changed = broken(history, 1, asks)
         assert linearizable(changed, obj).holds is False
-        yield judged(name, history, order, obj, right, turns)
-        yield judged(f"{name}, wrong", changed, order, obj, wrong, turns)
+        yield checked(name, history, order, obj, right, turns)
+        yield checked(f"{name}, wrong", changed, order, obj, wrong, turns)
     yield reading(turns)
 
 
 def recorded(name: str) -> tuple[History, Sequential[Any], str]:
-    """The history, its object, and what a read is called there."""
+    """Return a simulated history, its object, and the name of the object's read operation."""
     numbers = [int(word) for word in name.replace(",", "").split() if word.isdecimal()]
     if name.startswith("cas"):
         operations, processes = numbers
@@ -55,16 +55,16 @@ def recorded(name: str) -> tuple[History, Sequential[Any], str]:
     return done, each, "get"
 
 
-def judged(
+def checked(
     name: str, history: History, order: History, obj: Sequential[Any], target: int, turns: int
 ) -> Figure:
     ours, least, ratio = paired(
-        lambda: linearizable(history, obj, 60), lambda: carried_out(order, obj), turns
+        lambda: linearizable(history, obj, 60), lambda: execute(order, obj), turns
     )
     return Figure(name, f"{1e3 * ours:.0f} ms", f"{1e3 * least:.2f} ms", ratio, target)
 
 
-def carried_out(order: History, obj: Sequential[Any]) -> None:
+def execute(order: History, obj: Sequential[Any]) -> None:
     states: dict[Hashable, Any] = {}
     for op in order:
         state, answer = obj.apply(states.get(op.key, obj.initial), op.call)

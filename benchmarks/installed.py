@@ -1,4 +1,4 @@
-"""Programs as they are when they are installed: compiled."""
+"""Bytecode caching for benchmarked programs, as in an installation."""
 
 from __future__ import annotations
 
@@ -10,9 +10,11 @@ from tempfile import TemporaryDirectory
 
 @contextmanager
 def as_installed() -> Iterator[None]:
-    """What is started meanwhile keeps its bytecode: pip compiles what it installs, whatever the
-    environment says of what is run from a checkout.  The first start of each program compiles it,
-    and is not to be counted."""
+    """Let child processes cache bytecode, even if the environment disables that.
+
+    pip compiles what it installs. The first start of each program compiles it and must not be
+    timed.
+    """
     before = dict(os.environ)
     with TemporaryDirectory() as folder:
         os.environ.pop("PYTHONDONTWRITEBYTECODE", None)

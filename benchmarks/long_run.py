@@ -1,4 +1,4 @@
-"""One run of a million steps, in a process of its own, and what can be told of it."""
+"""Time and memory of a million-step run, measured in a separate process."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from random import Random
 from statistics import median
 from typing import Any
 
-from benchmarks.measure import child, cpu, floor, gossip, resident, schedule, timed
+from benchmarks.measure import baseline, child, cpu, gossip, resident, schedule, timed
 
 STEPS = 1_000_000
 CHUNKS = 10
@@ -19,15 +19,15 @@ SEEKS = 40
 
 @cache
 def long_run(in_flight: int, scale: float) -> dict[str, Any]:
-    """The facts that `tell` gathers, measured once for all benchmarks that want them."""
+    """Return the measurements of a long run, cached for all benchmarks that use them."""
     facts: dict[str, Any] = child("benchmarks.long_run", in_flight, int(STEPS * scale))
     return facts
 
 
-def tell(in_flight: int, steps: int) -> dict[str, Any]:
-    """Times in seconds, memory in bytes per step."""
+def measure(in_flight: int, steps: int) -> dict[str, Any]:
+    """Measure a long run: times in seconds, memory in bytes per step."""
     session, order = gossip(in_flight), schedule("fifo")
-    bare = floor(session, "fifo", in_flight)
+    bare = baseline(session, "fifo", in_flight)
     chunk = steps // CHUNKS
     bare.run(chunk)  # so that its memory is there before ours is measured
     gc.collect()
@@ -56,4 +56,4 @@ def tell(in_flight: int, steps: int) -> dict[str, Any]:
 
 
 if __name__ == "__main__":
-    print(json.dumps(tell(int(sys.argv[1]), int(sys.argv[2]))))
+    print(json.dumps(measure(int(sys.argv[1]), int(sys.argv[2]))))

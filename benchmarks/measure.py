@@ -1,4 +1,4 @@
-"""What all benchmarks share: how they measure, and what they say."""
+"""Timing and reporting helpers that all benchmarks share."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from statistics import median
 from time import process_time
 from typing import Any
 
-from benchmarks.floor import Delay, Floor, fifo, random
+from benchmarks.baseline import Baseline, Delay, fifo, random
 from playground.catalog.catalog import load
 from playground.session.history import uninterrupted
 from playground.session.schedule import FairSchedule, RandomSchedule
@@ -27,14 +27,14 @@ ROOT = Path(__file__).parent.parent
 
 @dataclass(frozen=True)
 class Figure:
-    """One measured figure, beside the floor that was measured in the same run.
+    """A measurement with its baseline from the same run, and its target.
 
-    at_least  the target is a least value of `value`, not a greatest
+    at_least  the target is a lower bound on `value` instead of an upper bound
     """
 
     what: str
     measured: str
-    floor: str
+    baseline: str
     value: float
     target: float
     unit: str = "x"
@@ -48,16 +48,16 @@ class Figure:
         sign = "≥" if self.at_least else "≤"
         said = "met" if self.met else "MISSED"
         return (
-            f"{self.what:<38} {self.measured:>14} {self.floor:>20}"
+            f"{self.what:<38} {self.measured:>14} {self.baseline:>20}"
             f" {self.value:>9.3g} {self.unit:<2}  {sign} {self.target:g} {self.unit:<2} {said}"
         )
 
 
-HEADING = f"{'':<38} {'measured':>14} {'floor':>20} {'':>12}  target"
+HEADING = f"{'':<38} {'measured':>14} {'baseline':>20} {'':>12}  target"
 
 
 def gossip(in_flight: int) -> Session:
-    """Five nodes, and so many messages that never come to rest."""
+    """Return a five-node gossip session that keeps `in_flight` messages in flight."""
     times = max(1, in_flight // 1000)
     return Session(load(str(GOSSIP)), {"each": in_flight // 5 // times, "times": times})
 
@@ -66,21 +66,21 @@ def schedule(policy: str) -> FairSchedule | RandomSchedule:
     return FairSchedule() if policy == "fifo" else RandomSchedule(1)
 
 
-def floor(session: Session, policy: str, in_flight: int) -> Floor:
-    """The same system, bare."""
+def baseline(session: Session, policy: str, in_flight: int) -> Baseline:
+    """Return the baseline event loop for the session's nodes."""
     delay: Delay = fifo() if policy == "fifo" else random(in_flight)
-    return Floor(session.nodes, delay)
+    return Baseline(session.nodes, delay)
 
 
 def timed(work: Callable[[], object]) -> float:
-    """Seconds of processor time that it takes."""
+    """Return the CPU seconds that `work` takes."""
     began = process_time()
     work()
     return process_time() - began
 
 
 def cpu(work: Callable[[], object]) -> float:
-    """The same without the garbage collector, for both sides: a session switches it off itself."""
+    """Time `work` with the garbage collector off, as it is in a session's runs."""
     gc.collect()
     with uninterrupted():
         return timed(work)
@@ -89,8 +89,10 @@ def cpu(work: Callable[[], object]) -> float:
 def paired(
     ours: Callable[[], object], bare: Callable[[], object], times: int
 ) -> tuple[float, float, float]:
-    """The medians of both, and of their ratio.  They take turns, so that what else the machine
-    does troubles both alike."""
+    """Return the median times of both functions, and the median of their ratio.
+
+    They run alternately, so that other load on the machine affects both equally.
+    """
     pairs = [(cpu(ours), cpu(bare)) for _ in range(times)]
     return (
         median(a for a, _ in pairs),
@@ -100,14 +102,14 @@ def paired(
 
 
 def child(module: str, *arguments: object) -> Any:
-    """What a module of benchmarks prints as JSON, run in a process of its own."""
+    """Run a benchmark module in a child process and return its JSON output."""
     command = [sys.executable, "-m", module, *map(str, arguments)]
     done = subprocess.run(command, cwd=ROOT, check=True, capture_output=True, text=True)
     return json.loads(done.stdout)
 
 
 def cpu_of(command: Sequence[str | Path], status: int = 0) -> float:
-    """Seconds of processor time of a whole process, which must exit with this status."""
+    """Return the CPU seconds of a command, which must exit with `status`."""
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     done = subprocess.run(command, cwd=ROOT, check=False, stdout=subprocess.DEVNULL)
     if done.returncode != status:
@@ -117,7 +119,7 @@ def cpu_of(command: Sequence[str | Path], status: int = 0) -> float:
 
 
 def resident() -> int:
-    """Bytes of memory that this process holds now; where the system does not tell, its peak."""
+    """Return the resident memory of this process in bytes, or its peak if that is unavailable."""
     statm = Path("/proc/self/statm")
     if statm.exists():
         return int(statm.read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")

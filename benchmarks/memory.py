@@ -1,4 +1,4 @@
-"""Memory for each moment of a run that is kept, and can be gone back to."""
+"""Memory per step of the undo history."""
 
 from __future__ import annotations
 

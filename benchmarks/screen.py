@@ -1,11 +1,10 @@
-"""How soon the screen has settled after a key, and how soon there is one, beside bare Textual apps:
+"""Key latency and time to the first screen, compared with bare Textual apps.
 
     python -m benchmarks.screen
 
-Both run in terminals of their own, of 120x40, and get their keys in turns, so that a busy machine
-is as busy for one as for the other.  A key counts from when it is sent to the last byte of what it
-changes on the screen.  The bare app has Textual's own widgets where ours has others, and a key
-updates one of its seven panes: the least that an app of this look can do.
+Both apps run in 120x40 terminals and get their keys alternately, so that load affects both equally.
+Latency lasts from sending a key to the last byte of the screen update. The bare app has the same
+layout with Textual's standard widgets, and a key updates one of its seven panes.
 """
 
 from __future__ import annotations
@@ -39,25 +38,26 @@ QUIET = 0.1
 """Seconds without a byte after which a screen has settled."""
 
 ASKED, ANSWER = b"\x1b[?2026$p", b"\x1b[?2026;2$y"
-"""A terminal that draws frames as a whole, as most do."""
+"""The query for synchronized output, and the reply of a terminal that supports it."""
 
 NODES = 7
 SIZES = ((10, 1_000), (10_000, 1_000), (10, 100_000), (10_000, 100_000))
 """(messages in flight, events so far)"""
 
 WANTED, EVEN, BACK, FIRST = 2.0, 1.3, 2.0, 1.5
-"""p95 of a step over the bare app's; of one size over the smallest; of an undo over a step; of the
-first screen over that of an empty app."""
+"""Target ratios: step p95 to the bare app's, any size to the smallest, undo to step, and first
+screen to an empty app's.
+"""
 
 STARTS = 41
-"""How often the first screen is waited for."""
+"""The number of start-ups to time."""
 
 STOPPED = 0.5
-"""Seconds in which a run at full speed has stopped after the key, at most."""
+"""The target in seconds for stopping a full-speed run with a key."""
 
 
 class Terminal:
-    """A program in a terminal of its own."""
+    """A program running in a pseudo-terminal."""
 
     def __init__(self, *command: str) -> None:
         self.began = perf_counter()
@@ -71,9 +71,9 @@ class Terminal:
         ioctl(self._screen, termios.TIOCSWINSZ, struct.pack("HHHH", ROWS, COLUMNS, 0, 0))
         self.took: list[float] = []
 
-    def read(self, patience: float) -> bytes:
-        """What it draws next; nothing if it draws nothing for so long."""
-        if not select.select([self._screen], [], [], patience)[0]:
+    def read(self, timeout: float) -> bytes:
+        """Return the program's next output, or nothing after `timeout` seconds."""
+        if not select.select([self._screen], [], [], timeout)[0]:
             return b""
         drawn = os.read(self._screen, 1 << 16)
         if ASKED in drawn:
@@ -81,7 +81,7 @@ class Terminal:
         return drawn
 
     def settle(self, quiet: float) -> float:
-        """The time of the last byte before so many seconds without one."""
+        """Wait for `quiet` seconds without output, and return the time of the last byte."""
         last = perf_counter()
         while self.read(quiet):
             last = perf_counter()
@@ -91,14 +91,14 @@ class Terminal:
         os.write(self._screen, key)
 
     def press(self, key: bytes) -> None:
-        """Remembers how many milliseconds it took."""
+        """Press a key and record its latency in milliseconds."""
         pressed = perf_counter()
         self.send(key)
         self.took.append(1000 * (self.settle(QUIET) - pressed))
 
-    def shows(self, text: bytes, patience: float = 60) -> float:
-        """Seconds from the start until this is drawn."""
-        until, drawn = monotonic() + patience, b""
+    def shows(self, text: bytes, timeout: float = 60) -> float:
+        """Return the seconds from start-up until `text` is drawn."""
+        until, drawn = monotonic() + timeout, b""
         while text not in drawn:
             if monotonic() > until:
                 raise SystemExit(f"the screen never showed {text!r}")
@@ -122,7 +122,7 @@ def terminal(*command: str) -> Iterator[Terminal]:
 
 
 def itself(*arguments: object) -> tuple[str, ...]:
-    """This module as a program."""
+    """Return the Python arguments that run this module."""
     return "-m", __spec__.name, *map(str, arguments)
 
 
@@ -130,7 +130,7 @@ def itself(*arguments: object) -> tuple[str, ...]:
 
 
 def bare() -> None:
-    """Textual's own widgets in about our places; a key updates one of seven panes."""
+    """Run the baseline app: standard widgets in our layout, with one pane updated per key."""
     from textual.app import App, ComposeResult
     from textual.containers import Container, Horizontal
     from textual.widgets import Footer, Header, Static
@@ -170,7 +170,7 @@ def bare() -> None:
 
 
 def gossip(flights: int, events: int) -> None:
-    """The play screen, with so many messages in flight and so many events behind it."""
+    """Run the play screen with `flights` messages in flight, after `events` steps."""
     from playground.catalog import catalog
     from playground.journal.journal import Journal
     from playground.session.session import Session
@@ -189,31 +189,31 @@ def gossip(flights: int, events: int) -> None:
 
 
 def percentiles(took: Sequence[float]) -> tuple[float, float]:
-    """The median and the 95th of 100."""
+    """Return the median and the 95th percentile."""
     cuts = quantiles(took, n=20)
     return cuts[9], cuts[18]
 
 
 def measured(flights: int, events: int) -> tuple[float, float, float]:
-    """p95 of the bare app, of a step and of an undo."""
+    """Return the p95 latency of the bare app, of a step and of an undo."""
     with ExitStack() as stack:
-        floor = stack.enter_context(terminal(*itself("bare")))
+        baseline = stack.enter_context(terminal(*itself("bare")))
         screen = stack.enter_context(terminal(*itself("gossip", flights, events)))
-        for each, word in ((floor, b"opened"), (screen, b"in flight")):
+        for each, word in ((baseline, b"opened"), (screen, b"in flight")):
             each.shows(word)
             each.settle(1.5)
         found = {}
         for name, key in (("step", b"s"), ("undo", b"u")):
             for _ in range(5):  # both begin warm
-                floor.press(key)
+                baseline.press(key)
                 screen.press(key)
-            floor.took.clear()
+            baseline.took.clear()
             screen.took.clear()
             for _ in range(KEYS):
-                floor.press(key)
+                baseline.press(key)
                 screen.press(key)
             found[name] = percentiles(screen.took)
-            found[f"bare {name}"] = percentiles(floor.took)
+            found[f"bare {name}"] = percentiles(baseline.took)
     base, step, undo = found["bare step"][1], found["step"][1], found["undo"][1]
     told = "  ".join(f"{name} {p50:.1f}/{p95:.1f} ms" for name, (p50, p95) in found.items())
     print(f"{flights:>6,} in flight, {events:>7,} events: {told}")
@@ -234,35 +234,35 @@ def keys() -> None:
 
 
 def opened(word: bytes, *command: str) -> float:
-    """Seconds until this program shows this."""
+    """Return the seconds until a program shows `word`."""
     with terminal(*command) as program:
         return program.shows(word)
 
 
 def starts() -> None:
-    """How soon there is a first screen."""
+    """Print the time to the first screen of a scenario and of the menu."""
     for what, word, *named in (("scenario", b"narration", "px_duel"), ("menu", b"quit")):
-        ours, floor, ratio = started(word, *named)
+        ours, baseline, ratio = started(word, *named)
         print(
-            f"first screen of a {what} {1000 * ours:.0f} ms, an empty app {1000 * floor:.0f} ms: "
-            f"{ratio:.2f}, {FIRST:.1f} wanted"
+            f"first screen of a {what} {1000 * ours:.0f} ms, "
+            f"an empty app {1000 * baseline:.0f} ms: {ratio:.2f}, {FIRST:.1f} wanted"
         )
 
 
 def started(word: bytes, *named: str) -> tuple[float, float, float]:
-    """Seconds until there is a first screen, those of an empty app, and how many times as long."""
+    """Return the time to the first screen, that of an empty app, and their ratio."""
     pairs = []
     with as_installed():
         for _ in range(STARTS + 1):
             ours = opened(word, "-m", "playground", *named)
             pairs.append((ours, opened(b"opened", "-m", "benchmarks.empty")))
     del pairs[0]  # which compiled them
-    ours, floor = (median(times) for times in zip(*pairs, strict=True))
-    return ours, floor, median(a / b for a, b in pairs)
+    ours, baseline = (median(times) for times in zip(*pairs, strict=True))
+    return ours, baseline, median(a / b for a, b in pairs)
 
 
 def autoplay() -> None:
-    """At full speed no frames queue up: after the key that ends it, it ends."""
+    """Measure how quickly a full-speed run stops, which shows whether frames queue up."""
     with terminal(*itself("gossip", 1_000, 1_000)) as screen:
         screen.shows(b"in flight")
         screen.settle(1.5)

@@ -1,7 +1,7 @@
-"""How fast the exhaustive search is, beside a bare loop over a heap; and how much memory it takes.
+"""Speed and memory of the exhaustive search.
 
-A machine is as fast as it happens to be, so what counts is states per event of the floor, both
-measured in CPU time and in turns.
+To be independent of the machine, speed is given in states per event of a bare event loop. Both are
+measured alternately, in CPU time.
 """
 
 from __future__ import annotations
@@ -25,26 +25,26 @@ EVENTS = 200_000
 ROUNDS = 5
 
 SMALL, LARGE = 200 / 800, 120 / 800
-"""States for each event of the floor that are wanted, of 101,408 states and of 1,945,556."""
+"""Target states per baseline event, for 101,408 and for 1,945,556 states."""
 
 BYTES = 200
-"""For each state, at most."""
+"""Target memory per state."""
 
 SECONDS = 0.5
-"""Until a bug is found that is 18 steps away, at most."""
+"""Target time to find a bug at depth 18."""
 
 ARRAYS = 2.0
-"""Times as fast as the exact search the one on arrays should be."""
+"""Target speed-up of the array search over the exact one."""
 
 FEWER = 8.0
-"""Times as fast as all 1,945,556 states those should be that differ in what can matter."""
+"""Target speed-up from the default reductions and symmetry."""
 
 START = 0.4
-"""Seconds of start-up more than `playground list`, at most."""
+"""Target start-up time beyond that of `playground list`, in seconds."""
 
 
 class Gossip:
-    """A node that passes on what it hears, as in benchmarks/gossip.py, in plain Python."""
+    """A plain Python version of the node in benchmarks/gossip.py."""
 
     def __init__(self, peers: list[int]) -> None:
         self.peers = peers
@@ -57,8 +57,8 @@ class Gossip:
         send(self.peers[self.clock % len(self.peers)], (src, self.clock))
 
 
-def floor(events: int = EVENTS) -> float:
-    """Events per CPU second of a loop over a heap, with handlers and with no history at all."""
+def baseline(events: int = EVENTS) -> float:
+    """Return the events per CPU second of a heap-based event loop without history."""
     nodes = [Gossip([peer for peer in range(5) if peer != i]) for i in range(5)]
     heap: list[tuple[int, int, int, tuple[int, int]]] = []
     now = number = 0
@@ -78,19 +78,19 @@ def floor(events: int = EVENTS) -> float:
 
 
 def rate(search: Callable[[], Result]) -> float:
-    """States per CPU second."""
+    """Return the states per CPU second of a search."""
     began = time.process_time()
     states = search().states
     return states / (time.process_time() - began)
 
 
 def full(start: World) -> Callable[[], Result]:
-    """With an invariant, and ready to tell the shortest run to any state."""
+    """Return an exact search that checks one invariant and records counterexample paths."""
     return lambda: run(start, [agreement], exact=True)
 
 
 def memory(start: World) -> float:
-    """Bytes for each state, at the peak."""
+    """Return the peak bytes per state of a search."""
     gc.collect()
     tracemalloc.start()
     states = run(start, [agreement], exact=True).states
@@ -100,14 +100,14 @@ def memory(start: World) -> float:
 
 
 def hunt() -> float:
-    """CPU seconds until the stubborn leader is found out, 18 steps away."""
+    """Return the CPU seconds needed to find a Paxos bug at depth 18."""
     began = time.process_time()
     assert run(paxos(bug=True), [agreement]).violation is not None
     return time.process_time() - began
 
 
 def paired(name: str, search: Callable[[], Result], rounds: int, target: float) -> Figure:
-    pairs = [(floor(), rate(search)) for _ in range(rounds)]
+    pairs = [(baseline(), rate(search)) for _ in range(rounds)]
     return Figure(
         name,
         f"{median(s for _, s in pairs):,.0f} st/s",
@@ -119,13 +119,13 @@ def paired(name: str, search: Callable[[], Result], rounds: int, target: float) 
 
 
 def quicker(name: str, search: Callable[[], Result], than: float, target: float) -> Figure:
-    """Than so many seconds."""
+    """Return the speed-up of a search over a baseline of `than` seconds."""
     seconds = timed(search)
     return Figure(name, f"{seconds:.2f} s", f"{than:.2f} s", than / seconds, target, at_least=True)
 
 
 def start_up(times: int) -> Figure:
-    """A search that has next to nothing to do."""
+    """Measure start-up with a trivially small search."""
     small = ["search", "consensus/paxos", "--set", "acceptors=1", "--timers", "0"]
     command = [sys.executable, "-m", "playground"]
     pairs = [(cpu_of([*command, *small]), cpu_of([*command, "list"])) for _ in range(times)]
@@ -156,4 +156,4 @@ def figures(scale: float) -> Iterator[Figure]:
         "the same on arrays", lambda: run(large, [agreement], exact=True, fast=True), exact, ARRAYS
     )
     fewer = partial(run, large, [agreement], symmetry="Acceptor")
-    yield quicker("the same without what can't matter", fewer, exact, FEWER)
+    yield quicker("the same with reductions", fewer, exact, FEWER)

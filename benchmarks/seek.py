@@ -1,4 +1,4 @@
-"""Undo, and a seek to any moment of a million."""
+"""The cost of an undo, and of a seek to any step of a million-step run."""
 
 from __future__ import annotations
 

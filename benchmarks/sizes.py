@@ -1,4 +1,4 @@
-"""Whole commands on a job of the usual size, and on one that is four times as large."""
+"""How the time of whole commands grows when their input is four times as large."""
 
 from __future__ import annotations
 
@@ -27,28 +27,28 @@ def _scenario(protocol: str, lines: Sequence[str], **setup: int) -> str:
 
 
 def ballots(steps: int) -> str:
-    """A leader whose promises are always lost."""
+    """Return a Paxos scenario in which the leader's promises are always lost."""
     retry = ["deliver Prepare p1>*", "drop Promise *", "fire p1 Retry"]
     return _scenario("paxos", [PROPOSE, *retry * (steps // 3)])
 
 
 def losses(steps: int) -> str:
-    """The protocol of `playground new`, whose questions are always lost."""
+    """Return a scenario of the `playground new` template in which every request is lost."""
     return _scenario(ECHO, [WONDER, *["drop Question c1>s", "fire c1 Again"] * (steps // 2)])
 
 
 def pile(steps: int) -> str:
-    """The same, but the questions stay in flight."""
+    """Return a scenario of the template in which every request stays in flight."""
     return _scenario(ECHO, [WONDER, *["fire c1 Again"] * steps])
 
 
 def acceptors(count: int) -> str:
-    """One decision without failures."""
+    """Return a failure-free Paxos scenario with `count` acceptors."""
     return _scenario("paxos", [PROPOSE, "finish"], acceptors=count)
 
 
 def stale_read(writes: int) -> str:
-    """A history in which the first of many values is read after the last."""
+    """Return a history that reads the first of many values after the last is written."""
     calls = [*(("write", value) for value in range(writes)), ("read", 0)]
     return "".join(
         f"{{:process 0, :type :{kind}, :f :{f}, :value {value}}}\n"
@@ -78,7 +78,7 @@ JOBS = (
 
 
 def seconds(job: Job, size: int) -> float:
-    """The least processor time of several runs."""
+    """Return the minimum CPU time of a job over several runs."""
     with TemporaryDirectory() as folder:
         file = Path(folder, "job.toml")
         file.write_text(job.source(size), encoding="utf-8")

@@ -1,4 +1,4 @@
-"""`playground --help` and `playground list`, against bare Typer programs that do as much."""
+"""Start-up of `playground --help` and `playground list`, compared with bare Typer programs."""
 
 from __future__ import annotations
 

@@ -1,15 +1,14 @@
-"""A step with all that a session keeps of it (history, ids and provenance, costs, verdicts),
-against the bare heap loop."""
+"""The cost of a session's step, with history, costs and verdicts, against a bare event loop."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-from benchmarks.measure import Figure, floor, gossip, paired, schedule
+from benchmarks.measure import Figure, baseline, gossip, paired, schedule
 
 TARGET = 3.0
 SIZES = {10: 30_000, 1_000: 30_000, 100_000: 300_000}
-"""Messages in flight, and steps of one turn: long enough for each message to be replaced."""
+"""Steps per measurement, by messages in flight: enough to replace every message."""
 
 
 def figures(scale: float) -> Iterator[Figure]:
@@ -18,7 +17,7 @@ def figures(scale: float) -> Iterator[Figure]:
         for in_flight, full in SIZES.items():
             steps, turns = max(int(full * scale), 1_000), 3 if full > 100_000 else 7
             session, order = gossip(in_flight), schedule(policy)
-            bare = floor(session, policy, in_flight)
+            bare = baseline(session, policy, in_flight)
             session.run(order, steps // 10)
             bare.run(steps // 10)
             ours, least, ratio = paired(

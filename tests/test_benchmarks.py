@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from benchmarks import floor, measure, startup
+from benchmarks import baseline, measure, startup
 from benchmarks.measure import GOSSIP, Figure
 from playground.catalog.catalog import load
 from playground.session.schedule import FairSchedule
@@ -11,7 +11,7 @@ from playground.session.session import Session
 
 def test_the_floor_runs_the_same_system_as_the_session() -> None:
     session = Session(load(str(GOSSIP)), {"each": 1})
-    bare = floor.Floor(session.nodes, floor.fifo())
+    bare = baseline.Baseline(session.nodes, baseline.fifo())
     session.run(FairSchedule(), 1000)
     bare.run(1000)
     for pid, node in session.world.nodes.items():

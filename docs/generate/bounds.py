@@ -1,4 +1,4 @@
-"""protocols/searched.toml, from which the page of a protocol says what a search has covered:
+"""Generate protocols/searched.toml, the search bounds shown on each protocol's page.
 
 python -m docs.generate.bounds [PROTOCOL...]
 
@@ -22,14 +22,14 @@ from playground.text.notation import snake
 
 HEAD = "# Search bounds of each protocol. `python -m docs.generate.bounds` recounts the states.\n\n"
 WHOLE = "--states 200000 --time 10"
-"""A search that takes no more than this is carried out to the end."""
+"""A search that finishes within these limits is run to completion."""
 PART = "--states 10000 --time 600"
-"""Of others as many steps as fit into this."""
-LIARS = {"byzantine/hotstuff": "r1"}  # the leader: nobody else has anything to say that counts
+"""Larger searches are cut at the greatest depth that fits these limits."""
+LIARS = {"byzantine/hotstuff": "r1"}  # only the leader's forgeries matter
 
 
 def attempts(protocol: str) -> list[str]:
-    """The options to try, the most thorough first."""
+    """Return the search options to try, most thorough first."""
     file = load(protocol)
     model = file.model(file.setup())
     if model.byzantine:
@@ -46,7 +46,7 @@ def attempts(protocol: str) -> list[str]:
 
 
 def covered(protocol: str) -> Covered:
-    """Raises ValueError if something breaks."""
+    """Find bounds within which a search is clean. Raises ValueError on a violation."""
     tried = attempts(protocol)
     for options in tried:
         report = found(protocol, options, WHOLE)
@@ -59,7 +59,7 @@ def covered(protocol: str) -> Covered:
 
 
 def again(protocol: str, options: str) -> Covered | None:
-    """The same search once more; None if it does not come to an end any more."""
+    """Repeat a recorded search, and return None if it no longer finishes."""
     report = found(protocol, options, "--time 300")
     whole = report["complete"] or report["stopped"] == "depth"
     return Covered(options, report["states"]) if whole else None
@@ -73,7 +73,7 @@ def found(protocol: str, options: str, limit: str) -> dict[str, Any]:
 
 
 def text(renewed: Collection[str] = ()) -> str:
-    """The file.  If some protocols are named, it keeps what it says of the others."""
+    """Return the file's text, updating only the named protocols if any are given."""
     rows = dict(searched())
     for name in names():
         if name in renewed or name not in rows:

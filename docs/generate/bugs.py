@@ -1,4 +1,4 @@
-"""The table in docs/bugs.md: how a search finds each known bug.
+"""Generate docs/bugs.md, which lists a search that finds each known bug.
 
 python -m docs.generate.bugs [PROTOCOL...]
 """
@@ -25,20 +25,20 @@ FILE = Path(__file__).parents[1] / "bugs.md"
 HEAD = """\
 # Known bugs
 
-Most protocols come with known bugs, each a small class in the file beside it.
+Most protocols come with known bugs, each a small subclass in a `_wrong.py` file.
 These are the searches that find them. To see a run, put the options after the name of the protocol:
 
     playground search consensus/paxos --set bug=no_log_round ...
 
-Where the options begin with the name of a scenario, that stands in place of the protocol.
+Where the options begin with the name of a scenario, use it in place of the protocol.
 
 | Column | Meaning |
 |---|---|
 | steps | the length of the run, which is a shortest one |
-| 0 | the goal is out of reach from the beginning |
+| 0 | the goal is unreachable from the start |
 | ~ | found by random walks; no step of the run can be left out |
-| ° | the model does not promise the property, but the correct protocol keeps it all the same |
-| states | how many states had been seen by then |
+| ° | the model does not promise the property, but the correct protocol still satisfies it |
+| states | how many states the search had visited by then |
 
 `python -m docs.generate.bugs` runs these searches and writes this page.
 """
@@ -52,11 +52,11 @@ TABLE = """
 
 LIMIT = "--states 400000 --time 600"
 
-ENDLESS = "views go on for ever, so no search can tell that the goal is out of reach"
+ENDLESS = "views grow forever, so no search can show that the goal is unreachable"
 BEYOND: dict[tuple[str, str, str], str] = {
     ("byzantine/hotstuff", "no_or", "answered"): ENDLESS,
 }
-"""The bugs that no search finds, and why: scripts in `tests/protocols` show them."""
+"""The bugs that no search finds, with the reason. Scripts in `tests/protocols` show them."""
 
 
 class Row(NamedTuple):
@@ -81,7 +81,7 @@ class Row(NamedTuple):
 
 
 def rows(protocol: str) -> Iterator[Row]:
-    """Its known bugs, with each property that they break, but for those that are beyond it."""
+    """Yield a row for each searchable bug of a protocol and each property that it breaks."""
     file = load(protocol)
     for bug in file.bugs.values():
         known = (b for b in bug.breaks if (protocol, bug.name, b) not in BEYOND)
@@ -105,7 +105,7 @@ def searched(protocol: str, bug: str, broken: str, options: str) -> Row:
 
 
 def harmless(command: str) -> bool:
-    """Does the right protocol break nothing, searched in the same way?"""
+    """Return whether the same search finds no violation in the correct protocol."""
     name, rest = command.split(" ", 1)
     if "--set bug=" in rest:
         return report_of(re.sub(r"--set bug=\w+", "", command))["violation"] is None
@@ -117,7 +117,7 @@ def harmless(command: str) -> bool:
 
 
 def report_of(command: str, limit: str = LIMIT) -> dict[str, Any]:
-    """What `playground search --json` says.  Raises ValueError for bad input."""
+    """Return the JSON report of `playground search`. Raises ValueError for bad input."""
     out, err = io.StringIO(), io.StringIO()
     with redirect_stdout(out), redirect_stderr(err):
         status = run(shlex.split(f"search {command} {limit} --json"))
@@ -128,7 +128,7 @@ def report_of(command: str, limit: str = LIMIT) -> dict[str, Any]:
 
 
 def section(protocol: str) -> str:
-    """Every known bug of a protocol.  Raises ValueError if a search misses one."""
+    """Return the table of a protocol's known bugs. Raises ValueError if a search misses one."""
     known = list(rows(protocol))
     if missing := [f"{r.bug} ({r.property})" for r in known if r.steps is None]:
         raise ValueError(f"{protocol}: no search finds {', '.join(missing)}")
@@ -136,8 +136,7 @@ def section(protocol: str) -> str:
 
 
 def page(renewed: Collection[str] = ()) -> str:
-    """Every bug that is found, by protocol, and those that are not.  If some protocols are named,
-    the page keeps what it says of the others."""
+    """Return the page's text, updating only the named protocols if any are given."""
     old = {}
     if renewed:
         parts = FILE.read_text(encoding="utf-8").split("\n## ")

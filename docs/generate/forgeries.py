@@ -1,4 +1,4 @@
-"""The table in docs/forgeries.md: what forged messages break, whatever receivers know of senders.
+"""Generate docs/forgeries.md: what forged messages break under each kind of authentication.
 
 python -m docs.generate.forgeries [PROTOCOL...]
 """
@@ -22,50 +22,50 @@ from playground.protocol.model import AUTHS, Auth
 FILE = Path(__file__).parents[1] / "forgeries.md"
 
 STATES = 2_000
-"""A search ends after so many, if nobody has found that it takes more."""
+"""The state limit of a search whose options set none."""
 
 HEAD = f"""\
 # What a forger can break
 
-Searches found these smallest forgeries that break a safety property. The columns say what a
-receiver knows of a sender, as `--auth` does in [searches](search.md#traitors):
+The table lists the smallest forgeries that searches found to violate a safety property. Each column
+is a kind of authentication, as `--auth` sets it in [searches](search.md#traitors):
 
-| Column | A receiver knows | Who forges |
+| Column | Authentication | Attacker |
 |---|---|---|
-| `none` | nothing: the sender's name is part of the message | a stranger, in anybody's name |
-| `channel` | which node has sent it | a traitor: a node that lies in its own name |
-| `mac` | that, by an authentication code | a traitor |
-| `sig` | that, and can prove it to others | a traitor, who can't make up what others have signed |
+| `none` | none: a message names its sender | an external attacker, in any node's name |
+| `channel` | authenticated channels | a traitor: a Byzantine node, in its own name |
+| `mac` | message authentication codes | a traitor |
+| `sig` | transferable signatures | a traitor, which cannot forge other nodes' signatures |
 
-So authentication stops strangers, but not liars. Protocols that expect crashes alone promise
-nothing where a node lies, though some happen to bear it. A cell names the property that breaks, or
+Authentication stops external attackers, but not traitors. Crash-tolerant protocols promise nothing
+with a Byzantine node, though some happen to tolerate one. A cell names the violated property, or
 says how far the search got:
 
 | Cell | Meaning |
 |---|---|
-| – | nothing breaks, with as many forgeries as `--forgeries` says: the search was complete |
-| … | nothing broke in the first {STATES:,} states, or as many as `--states` says |
+| – | no violation with up to `--forgeries` forgeries: the search was complete |
+| … | no violation in the first {STATES:,} states, or in `--states` of them |
 
-The traitor is one node, usually the one whose name the stranger uses, so a dash says nothing about
-other traitors. `mac` and `sig` are searched where the protocol assumes them, and otherwise repeat
-the column to their left.
+The traitor is one node, usually the one that the external attacker impersonates, so a dash says
+nothing about other traitors. `mac` and `sig` are searched where the protocol assumes them, and
+otherwise repeat the column to their left.
 
-The last columns show what the stranger sends, a lesson about that if there is one, and the search
-that finds it. With `--save FILE` it becomes a lesson.
+The last columns show the external attacker's messages, a lesson on the attack if there is one, and
+the search that finds it. With `--save FILE`, that search writes a scenario.
 
 `python -m docs.generate.forgeries` runs these searches and writes this page.
 """
 
 TABLE = """
-| protocol | `none` | `channel` | `mac` | `sig` | a stranger's forgery | lesson | `search` options |
+| protocol | `none` | `channel` | `mac` | `sig` | external attack | lesson | `search` options |
 |---|---|---|---|---|---|---|---|
 """
 
 PROOFS = """
 ## What one traitor can't break
 
-These searches were complete. They take longer, so the slow tests in `tests/protocols` carry them
-out. The generals' traitor tells each receiver ATTACK, RETREAT or nothing, in every combination;
+These searches were complete. They take longer, so the slow tests in `tests/protocols` run
+them. The generals' traitor tells each receiver ATTACK, RETREAT or nothing, in every combination;
 silence counts as RETREAT.
 
 | Protocol | Traitor | Tried | Breaks |
@@ -73,16 +73,16 @@ silence counts as RETREAT.
 | `om`, n = 3 | a lieutenant | 3 ways | IC2 |
 | `om`, n = 3 | the commander | 9 ways | nothing |
 | `om`, n = 4, n = 5 | any general | up to 27 ways, 81 ways | nothing |
-| `sm`, n = 3, n = 4 | any general | all that it can sign or pass on | nothing |
+| `sm`, n = 3, n = 4 | any general | all that it can sign or relay | nothing |
 | `ic_from_bg`, `c_from_ic`, `c_from_bg`, `bg_from_ic`, n = 4 | p1 or p4 | 512 ways | nothing |
 | `ic_from_bg`, n = 4 | p1 | `--forgeries any`: in any order and round | nothing |
 | `bg_from_c`, n = 4 | the commander | 4,096 ways | nothing |
 | `bg_from_c`, n = 4 | a lieutenant | 512 ways | nothing |
 | `ic_from_c`, n = 4 | a lieutenant, in one instance | 512 ways | nothing |
-| `pbft`, n = 4 | the primary | a request, 2 lies and 2 timeouts | nothing |
-| `pbft`, n = 4 | any replica | a request, any number of lies and no timeout | nothing |
+| `pbft`, n = 4 | the primary | a request, 2 forgeries and 2 timeouts | nothing |
+| `pbft`, n = 4 | any replica | a request, any number of forgeries and no timeout | nothing |
 
-Each reduction stands on those below it, down to `om`. Two timeouts take PBFT through a view change.
+Each reduction builds on those below it, down to `om`. Two timeouts take PBFT through a view change.
 Its traitor proposes and votes in both views, gives a false result, or hides its certificates in a
 VIEW-CHANGE. False certificates and NEW-VIEWs are left to random tests.
 """
@@ -124,7 +124,7 @@ OPTIONS = {
     "synchronous/om": "--set n=2 --set m=0 --forgeries 1",
     "synchronous/sm": "--forgeries 1 --states 4000",
 }
-"""Of searches for the forgeries of a stranger that find nothing with the usual ones."""
+"""Search options for an external attacker, where the default ones find nothing."""
 
 
 LIARS = {
@@ -141,11 +141,11 @@ LIARS = {
     "synchronous/om": "--corrupt l3 --forgeries 2 --states 20000",
     "synchronous/sm": "--corrupt l2 --forgeries 2 --states 20000",
 }
-"""Of searches with a traitor, where it should not send what a stranger does."""
+"""Search options for a traitor, where they differ from those for an external attacker."""
 
 
 class Found(NamedTuple):
-    """What a search for forgeries came to: a property that breaks, or a sign."""
+    """The result of a forgery search: the violated property, or a symbol for none."""
 
     breaks: str
     forged: tuple[str, ...]
@@ -153,7 +153,7 @@ class Found(NamedTuple):
 
 
 class Row(NamedTuple):
-    """What breaks with each auth, and how a stranger breaks something without any."""
+    """A protocol's result for each kind of authentication, with an unauthenticated attack."""
 
     protocol: str
     breaks: dict[Auth, str]
@@ -169,12 +169,12 @@ class Row(NamedTuple):
 
 
 def shortened(lie: str) -> str:
-    """A certificate may take a page."""
+    """Shorten a forged message, since a certificate can fill a page."""
     return lie if len(lie) <= 120 else f"{lie[:117]}..."
 
 
 def row(protocol: str) -> Row:
-    """Where nobody signs anything, and nothing carries codes, each auth is as good as the last."""
+    """Search a protocol under each kind of authentication that can change its result."""
     file = load(protocol)
     own = file.model(file.setup()).auth
     usual = OPTIONS.get(protocol, USUAL)
@@ -189,8 +189,10 @@ def row(protocol: str) -> Row:
 
 
 def searched(protocol: str, options: str) -> Found:
-    """The first property that breaks.  One that the model does not promise is named only if it is
-    asked for."""
+    """Search for the first property that a forgery violates.
+
+    A property that the model does not promise is reported only if it is the only one.
+    """
     limit = "--time 600" if "--states" in options else f"--time 600 --states {STATES}"
     try:
         report = report_of(f"{protocol} {options}", limit)
@@ -209,15 +211,17 @@ def searched(protocol: str, options: str) -> Found:
 
 
 def liar(file: ProtocolFile, stranger: Found) -> Pid:
-    """The node in whose name the stranger speaks; if it breaks nothing, the last one.  Memory never
-    lies."""
+    """Choose the traitor: the node that the attacker impersonates, or else the last one.
+
+    Memory nodes are never chosen.
+    """
     if not stranger.forged:
         return [node.pid for node in file.setup() if not isinstance(node, Memory)][-1]
     return stranger.forged[0].split(">")[0].split()[-1]
 
 
 def lesson(protocol: str, broken: str) -> str:
-    """A scenario in which a stranger breaks a property, if possible this one."""
+    """Find a scenario in which an external attacker violates a property, preferably this one."""
     told = {name: s for name, s in LESSONS.items() if s.protocol == protocol}
     found = {name: lost for name, s in told.items() if (lost := lost_to_strangers(s))}
     best = [name for name, lost in found.items() if broken in lost]
@@ -225,7 +229,7 @@ def lesson(protocol: str, broken: str) -> str:
 
 
 def lost_to_strangers(script: Scenario) -> set[str]:
-    """The properties that break in it, if nobody but a stranger lies."""
+    """Return the properties that a scenario violates by an external attacker's forgeries alone."""
     verbs = {line.split()[0] for step in script.step for line in step.do}
     expected = [script.end, *(step.expect for step in script.step)]
     strange = "corrupt" not in verbs or any("auth" in each.get("outside", []) for each in expected)
@@ -238,7 +242,7 @@ LESSONS = {path.stem: load_scenario(path).scenario for path in scenarios.files()
 
 
 def page(renewed: Collection[str] = ()) -> str:
-    """If some protocols are named, the page keeps what it says of the others."""
+    """Return the page's text, updating only the named protocols if any are given."""
     old = {line.split(" | ")[0].removeprefix("| "): line for line in known()} if renewed else {}
     kept = {protocol: line for protocol, line in old.items() if protocol not in renewed}
     table = "".join(f"{kept.get(name) or row(name)}\n" for name in names())
@@ -246,7 +250,7 @@ def page(renewed: Collection[str] = ()) -> str:
 
 
 def known() -> list[str]:
-    """The rows of the page."""
+    """Return the table rows of the existing page."""
     text = FILE.read_text(encoding="utf-8")
     return text.partition(TABLE)[2].partition("\n\n")[0].splitlines()
 

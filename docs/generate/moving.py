@@ -1,4 +1,4 @@
-"""The picture that moves at the top of the README:  python -m docs.generate.moving
+"""Generate the README's animation:  python -m docs.generate.moving
 
 The screen at several moments, one after another.  A row that stays as it is is drawn once.
 """
@@ -21,18 +21,18 @@ from playground.tui.app import Playground
 
 PATH = HERE / "forged.svg"
 LIMIT = 100_000
-"""Bytes: it is the first thing that a reader loads."""
+"""The size limit in bytes, since this is the first picture that a reader loads."""
 
 COLUMNS, ROWS = 120, 40
 WIDTH, HEIGHT = 8.4, 17
-"""Of a character."""
+"""The size of a character cell."""
 
 GROUND, INK = "#14171c", "#e4e6ea"
-"""What most of it is drawn on, and with."""
+"""The default background and foreground colours."""
 
 
 class Moment(NamedTuple):
-    """What is pressed, how many seconds it is to be seen, and what is to be read then."""
+    """A frame: the keys that lead to it, its duration, and a text that it must show."""
 
     keys: tuple[str, ...]
     seconds: int
@@ -47,14 +47,14 @@ MOMENTS = (
 )
 
 BLANK = "\u00a0"
-"""One of those that SVG does not put together."""
+"""A space character that SVG does not collapse."""
 
 Row = tuple[tuple[int, str, Style | None], ...]
-"""Texts, each with its column and look."""
+"""A screen row: its texts, each with a column and a style."""
 
 
 async def frames() -> list[list[Row]]:
-    """The rows of the screen at each moment."""
+    """Return the screen rows of each frame."""
     found = []
     with TemporaryDirectory() as folder, opened("consensus/px_duel", Path(folder)) as app:
         app.animation_level = "none"
@@ -80,8 +80,7 @@ def _texts(strip: Iterable[Segment]) -> Iterator[tuple[int, str, Style | None]]:
 
 
 def drawn(screens: list[list[Row]]) -> str:
-    """As an SVG that needs nothing from elsewhere.  For whoever wants nothing to move it is the
-    last moment."""
+    """Return a self-contained animated SVG. With reduced motion, it shows the last frame."""
     looks: dict[str, str] = {}
     spans: dict[tuple[int, int], list[str]] = {}
     for y in range(ROWS):
@@ -102,7 +101,7 @@ def drawn(screens: list[list[Row]]) -> str:
 
 
 def _timed(first: int, last: int) -> str:
-    """Visible from one moment to another."""
+    """Return the CSS that shows an element during a range of frames."""
     times = [sum(moment.seconds for moment in MOMENTS[:n]) for n in range(len(MOMENTS) + 1)]
     whole, name = times[-1], f"t{first}{last}"
     shown = "visible" if last == len(MOMENTS) else "hidden"

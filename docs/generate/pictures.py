@@ -1,4 +1,4 @@
-"""The pictures in docs/, taken from the running screen:  python -m docs.generate.pictures
+"""Generate the screenshots in docs/:  python -m docs.generate.pictures
 
 Each plays a scenario or comparison with the keys that a person would press, without a terminal.
 """
@@ -25,10 +25,10 @@ from playground.tui.session.open_session import OpenSession
 
 HERE = Path(__file__).parents[1]
 LIMIT = 250_000
-"""Bytes: a page with pictures should open at once."""
+"""The size limit of a screenshot in bytes, so that pages load quickly."""
 
 FONT = "ui-monospace, 'Cascadia Mono', Menlo, Consolas, 'DejaVu Sans Mono', monospace"
-"""What readers have, as nothing is to be loaded from elsewhere."""
+"""Commonly installed fonts, so that a screenshot loads no web font."""
 
 
 class Picture(NamedTuple):
@@ -50,7 +50,7 @@ class Picture(NamedTuple):
 
 SIZE = (120, 40)
 DUEL = ("space",) * 5
-"""Up to the moment in which the commands of both leaders are under way."""
+"""The keys that play the duel until both leaders' Accept messages are in flight."""
 
 PICTURES = (
     Picture(
@@ -101,7 +101,7 @@ PICTURES = (
 
 
 async def take(picture: Picture) -> str:
-    """The picture as SVG, with nothing in it that a reader would have to load."""
+    """Return a screenshot as self-contained SVG."""
     with TemporaryDirectory() as folder, opened(picture.scenario, Path(folder)) as app:
         app.animation_level = "none"
         async with app.run_test(size=picture.size) as pilot:
@@ -114,7 +114,7 @@ async def take(picture: Picture) -> str:
 
 @contextmanager
 def opened(name: str, folder: Path) -> Iterator[Playground]:
-    """The app with this scenario, comparison or protocol; its journal goes into the folder."""
+    """Return the app on a scenario, comparison or protocol, with its journal in `folder`."""
     if comparisons.exists(name):
         yield Playground(lanes=SideBySide(comparisons.find(name)))
         return
@@ -126,7 +126,7 @@ def opened(name: str, folder: Path) -> Iterator[Playground]:
 
 
 def portable(svg: str) -> str:
-    """With the reader's fonts, which are stretched to the grid, so that lines have no gaps."""
+    """Switch an SVG to local fonts, stretched to the grid so that box lines have no gaps."""
     svg = re.sub(r"@font-face\s*{.*?}\s*", "", svg, flags=re.DOTALL)
     svg = re.sub(r"font-family: Fira Code[^;]*;\s*font-size: 20px", f"font-family: {FONT};\n"
                  "        font-size: 21px", svg)  # fmt: skip

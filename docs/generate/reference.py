@@ -1,4 +1,4 @@
-"""docs/catalog.md and docs/reference.md, from what the playground knows of itself:
+"""Generate docs/catalog.md and docs/reference.md from the catalog, commands and key tables.
 
 python -m docs.generate.reference
 """
@@ -30,8 +30,8 @@ HERE = Path(__file__).parents[1]
 CATALOG = """\
 # Catalog
 
-Everything that there is to play. The family in front of a name may be left out. `playground NAME`
-opens it on the screen. `make docs` writes this page, and a test compares it with the program.
+All bundled protocols and lessons. `playground NAME` opens one on the screen; the family prefix of a
+name is optional. `make docs` writes this page, and a test compares it with the program.
 
 [Protocols](#protocols) · [Scenarios](#scenarios) · [Side by side](#side-by-side) ·
 [Challenges](#challenges) · [Courses](#courses)
@@ -40,7 +40,7 @@ opens it on the screen. `make docs` writes this page, and a test compares it wit
 REFERENCE = """\
 # Reference
 
-Everything that there is to type, to press and to read on the screen. `make docs` writes this page,
+All commands, keys, symbols, terms and settings. `make docs` writes this page,
 and a test compares it with the program.
 
 [Commands](#commands) · [The notation](#the-notation) · [Keys](#keys) ·
@@ -52,9 +52,9 @@ CONDITIONS = (
 )  # fmt: skip
 
 CONFIG = """\
-`playground locate config` prints where the file belongs. It chooses a theme, and keys for the
+`playground locate config` prints where the file belongs. It sets the theme, and keys for the
 actions in the tables above. An action may have several keys, separated by commas. Write a key as it
-stands in the tables, or by its name, such as `f5`, `alt+x` or `question_mark`.
+appears in the tables, or by its name, such as `f5`, `alt+x` or `question_mark`.
 
 ```toml title=config.toml
 theme = "playground-light"
@@ -63,13 +63,13 @@ theme = "playground-light"
 "message.drop" = "x,delete"
 ```
 
-A theme of your own is a file in the folder that `playground locate themes` prints, and has the name
-of its file. Whatever it leaves out is as in the theme `playground`, or `playground-light` if it is
-not dark. Surfaces and text follow from the background, if there is one.
+A custom theme is a file in the folder that `playground locate themes` prints, and is named after
+its file. Omitted colours come from the theme `playground`, or `playground-light` if it is not dark.
+Surface and text colours are derived from the background, if one is set.
 
 ```toml title=mine.toml
-primary = "#7aa2d8"  # what has the keys; there are also secondary, warning, error and success
-accent = "#ffb454"   # what has just happened
+primary = "#7aa2d8"  # the focused pane; there are also secondary, warning, error and success
+accent = "#ffb454"   # the latest changes
 dark = true
 background = "#14171c"  # there are also surface, panel and foreground
 ```
@@ -77,8 +77,8 @@ background = "#14171c"  # there are also surface, panel and foreground
 
 
 def catalog() -> str:
-    """The page of what there is to play."""
-    mixed = (START, YOURS)  # the menu shows some twice, and what lies in the present folder
+    """Return the text of docs/catalog.md."""
+    mixed = (START, YOURS)  # repeated entries, and files in the working directory
     found = [book for book in books() if book.kind != "continue" and book.family not in mixed]
     lessons = [book for book in found if book.family != scenarios.CHALLENGES]
     parts = [
@@ -98,17 +98,17 @@ def catalog() -> str:
 
 
 def reference() -> str:
-    """The page of what there is to type and to press."""
+    """Return the text of docs/reference.md."""
     terms = [(word, term.meaning, f"`{term.scenario}`") for word, term in sorted(TERMS.items())]
     parts = [
         REFERENCE,
         "## Commands\n",
         *_commands(),
         "## The notation\n",
-        "The lines of a script, of the log, and of the command line on the screen (`:`).\n",
+        "These commands are used in scripts, in the log, and after `:` on the screen.\n",
         _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in NOTATION)),
         "### On the screen only\n",
-        "These may be typed there as well, and so may the names of actions in the tables below.\n",
+        "These commands, and the action names in the tables below, can also be typed after `:`.\n",
         _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN)),
         f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.\n",
         f"Searches may end with bounds: {' '.join(f'`{name}=`' for name in BOUNDS)}.\n",
@@ -145,7 +145,7 @@ def _protocols(found: Sequence[MenuEntry]) -> Iterator[str]:
 
 
 def _scenarios(found: Sequence[MenuEntry]) -> Iterator[str]:
-    yield "`playground play NAME` tells a scenario as text.\n"
+    yield "`playground play NAME` prints a scenario as text.\n"
     for protocol in dict.fromkeys(book.protocol for book in found):
         own = [b for b in found if b.kind == "scenario" and b.protocol == protocol]
         if own:
@@ -155,21 +155,21 @@ def _scenarios(found: Sequence[MenuEntry]) -> Iterator[str]:
 
 
 def _comparisons(found: Sequence[MenuEntry]) -> Iterator[str]:
-    yield "One script on several protocols. `playground compare NAME` tells it as text.\n"
+    yield "One script on several protocols. `playground compare NAME` prints it as text.\n"
     own = [book for book in found if book.kind == "comparison"]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.about) for b in own)
     yield _table(("Script", "Title", "Lesson"), rows)
 
 
 def _challenges(found: Sequence[MenuEntry]) -> Iterator[str]:
-    yield "`playground NAME` opens one, and `playground grade FILE` judges a solution.\n"
+    yield "`playground NAME` opens one, and `playground grade FILE` checks a solution.\n"
     own = [book for book in found if book.family == scenarios.CHALLENGES]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.protocol, b.about) for b in own)
     yield _table(("Challenge", "Title", "Protocol", "Lesson"), rows)
 
 
 def _courses(found: Sequence[MenuEntry]) -> Iterator[str]:
-    yield "`playground course NAME` opens one on the screen, or prints it where there is none.\n"
+    yield "`playground course NAME` opens one on the screen, or prints it without a terminal.\n"
     own = [book for book in found if book.kind == "course"]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.more, b.about) for b in own)
     yield _table(("Course", "Title", "Time", "Lesson"), rows)
@@ -193,7 +193,7 @@ def _commands() -> Iterator[str]:
 
 
 def _options(command: Any) -> str:
-    """The long names of those that not every command has."""
+    """Return the long names of a command's options, except the common ones."""
     names = (max(p.opts, key=len) for p in command.params if _named(p))
     return " ".join(f"`{name}`" for name in names if name not in _USUAL)
 
@@ -228,13 +228,13 @@ def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
 
 
 def _cell(text: str) -> str:
-    """On one line; what Markdown would take for a sign of its own is shown, but in code."""
+    """Put text on one line, and escape Markdown characters outside code."""
     text = " ".join(text.split()).replace("|", "\\|")
     return text if text.startswith("`") else text.replace("<", "&lt;").replace("*", "\\*")
 
 
 def unexplained() -> set[str]:
-    """The words of the notation that have no line in the table."""
+    """Return the commands of the notation that the reference does not list."""
     return set(WORDS) - {line.split()[0] for line, _ in NOTATION}
 
 

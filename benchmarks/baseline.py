@@ -1,5 +1,7 @@
-"""The floor: a bare heap of messages and the very same handlers, in place.  It keeps no history, no
-ids, no costs, and checks nothing."""
+"""The baseline for a step: the same handlers, run in place from a heap of messages.
+
+It keeps no history, ids or costs, and checks no properties.
+"""
 
 from __future__ import annotations
 
@@ -15,18 +17,18 @@ Delay = Callable[[], float]
 
 
 def fifo() -> Delay:
-    """Every message takes as long, so they arrive in the order of sending."""
+    """Return a constant delay, so that messages arrive in the order sent."""
     return lambda: 0
 
 
 def random(in_flight: int) -> Delay:
-    """A message is passed by about as many as are in flight."""
+    """Return a random delay of up to `in_flight` steps, which reorders the whole queue."""
     draw = Random(1).random
     return lambda: draw() * in_flight
 
 
-class Floor:
-    """A run that only goes forward."""
+class Baseline:
+    """A run without history or undo."""
 
     def __init__(self, nodes: Nodes, delay: Delay) -> None:
         self.nodes: dict[str, Any] = {node.pid: awake(node) for node in nodes}

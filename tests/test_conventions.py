@@ -1,4 +1,4 @@
-"""Facts about the house that no linter can say.  They hold for an empty house too."""
+"""Project conventions that no linter checks."""
 
 from __future__ import annotations
 
