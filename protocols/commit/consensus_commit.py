@@ -1,19 +1,19 @@
-"""Commit by consensus: one consensus on the outcome, proposed by whoever has seen the votes.
+"""Commit by consensus: non-blocking atomic commit with one consensus on the outcome.
 
-Promise  Atomic commit that decides as long as a majority of the sites is up.  It may abort though
-         all have voted "yes", if the coordinator fails or is slow.
-Exercise Can you add votes with a veto to Paxos?  Yes: a consensus decides whatever is proposed, so
-         nobody may propose "commit" without a "yes" from every site.
-How      The coordinator asks all for their votes.  If all say "yes" it proposes to commit, and else
-         to abort.  A site that has waited too long proposes what follows from the votes it knows.
-Votes    By default only the coordinator hears them.  If it fails, nobody else can propose to
-         commit: the others do not have to wait, but they abort.  With everybody=true each vote goes
-         to all sites.  Paxos Commit has the votes themselves accepted by a majority, so that any
-         leader finds them.
-Cost     7(n-1) messages and 7 delays for n sites with Paxos below; with everybody=true
-         (n-1)(n+6) messages.
-Model    That of the consensus below, which is Paxos unless you put another one there.  Nodes crash
-         and recover; their disks keep what they hold.
+Promise  Atomic commit that decides as long as a majority of the sites is up. If the coordinator
+         fails or is slow, it may abort although all sites voted "yes".
+Exercise Can Paxos support votes with a veto? Yes. Consensus may decide any proposed value, so no
+         site may propose "commit" without a "yes" from every site.
+How      The coordinator collects the votes. It proposes commit if all are "yes", and abort
+         otherwise. A site that times out proposes the outcome implied by the votes it has received.
+Votes    By default only the coordinator receives the votes. If it fails, no other site can propose
+         commit, so the others abort instead of blocking. With everybody=true, each vote goes to all
+         sites. Paxos Commit instead has a majority accept the votes themselves, so that any leader
+         can find them.
+Cost     7(n-1) messages and 7 delays for n sites on top of Paxos; (n-1)(n+6) messages with
+         everybody=true.
+Model    That of the underlying consensus protocol, Paxos by default. Nodes crash and recover with
+         their disks intact.
 Source   Guerraoui, "Revisiting the Relationship between Non-Blocking Atomic Commitment and
          Consensus" (1995); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
          University).
@@ -35,26 +35,26 @@ class Impatience(Timer):                 pass
 
 
 class Site(commit.TransactionManager, commit.ResourceManager):
-    """Votes, and may propose the outcome."""
+    """A site, which votes and may propose the outcome."""
 
     sites: tuple[Pid, ...]
-    everybody: bool  # hears the votes
+    everybody: bool  # whether votes go to all sites
     outcome: Role = layer()
     vote: Ballot | None = stable(None)
-    ready: bool = True  # to commit its part
+    ready: bool = True  # whether it can commit its part
     votes: Map[Pid, Ballot] = Map()
     coordinates: bool = False
     decided: Outcome | None = None
 
     @upon(Begin)
     def begin(self) -> None:
-        """Ask all for their votes."""
+        """Ask every site for its vote."""
         self.coordinates = True
         self.send(Prepare(), to=self.sites)
 
     @upon(Prepare)
     def prepare(self, src: Pid) -> None:
-        """Vote once; who is asked again repeats it."""
+        """Vote once, and repeat the same vote if asked again."""
         if self.vote is None:
             self.vote = "yes" if self.ready else "no"
             self.output(Voted(self.vote))
@@ -72,8 +72,9 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Impatience)
     def time_out(self) -> None:
-        """After an abort, keep asking silent sites to vote: one that missed PREPARE has no timer,
-        and would never look for the outcome."""
+        """On a timeout, propose an outcome. After an abort, keep asking silent sites to vote: a
+        site that missed PREPARE has no timer and would never learn the outcome.
+        """
         silent = {*self.sites} - {*self.votes, self.pid}
         if self.decided is None:
             self.propose()
@@ -82,7 +83,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
             self.set_timer(Impatience())
 
     def propose(self) -> None:
-        """Commit if all have said yes.  If that is not known, abort."""
+        """Propose commit if every site is known to have voted yes, and abort otherwise."""
         if self.decided is None:
             self.request("outcome", Propose("commit" if self.all_agree() else "abort"))
 
@@ -97,17 +98,17 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this site vote "no"."""
         self.ready = False
 
     @upon(Lock)
     def lock(self, tx: str) -> None:
-        """From its vote to the outcome its locks are taken."""
+        """Grant a lock request unless this site has voted and the outcome is still unknown."""
         if self.vote is None or self.decided is not None:
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """A vote on disk counts.  The others may have decided meanwhile."""
+        """Honor a logged vote, and restart the timer: the others may have decided meanwhile."""
         if self.vote is not None:
             self.output(Voted(self.vote))
             self.set_timer(Impatience())
@@ -125,7 +126,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 def setup(
     n: int = 3, everybody: bool = False, outcome: Layers = Layers("consensus/paxos")
 ) -> Nodes:
-    """n sites; everybody hears all votes, or only the coordinator does."""
+    """n sites. With `everybody`, votes go to all sites instead of only the coordinator."""
     return [Site(pid, tuple(outcome), everybody, role) for pid, role in outcome.items()]
 
 
@@ -147,7 +148,7 @@ decided = commit.decided
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each site with its vote and its locks.  One in doubt waits for no site in particular."""
+    """Each site's vote and locks. A site in doubt waits for consensus, not for one site."""
     disks = {s.pid: "its vote" if s.vote else "" for s in system.all(Site)}
     waits = {s.pid: ["consensus"] * (s.vote == "yes" and not s.decided) for s in system.all(Site)}
     return commit.site_table(system, disks, waits)

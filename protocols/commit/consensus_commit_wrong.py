@@ -1,4 +1,4 @@
-"""Commit by consensus gone wrong."""
+"""Known bugs of commit by consensus."""
 
 from playground.protocol import breaks
 from protocols.commit.consensus_commit import Site
@@ -6,7 +6,7 @@ from protocols.commit.consensus_commit import Site
 
 @breaks("AC.S3", search="--set n=2 --timers 1")
 class SilenceIsConsent(Site):
-    """A site proposes to commit unless it has heard a "no"."""
+    """A site proposes commit unless it has received a "no", so a missing vote counts as "yes"."""
 
     def all_agree(self) -> bool:
         return "no" not in self.votes.values()
@@ -14,8 +14,9 @@ class SilenceIsConsent(Site):
 
 @breaks("AC.S1", search="--set n=2 --timers 1")
 class DecidesAlone(Site):
-    """A site that has seen all votes takes the outcome for settled.  But another one may have
-    proposed to abort."""
+    """A site that has received all "yes" votes commits without waiting for consensus, although
+    another site may have proposed abort.
+    """
 
     def propose(self) -> None:
         super().propose()

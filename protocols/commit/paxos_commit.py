@@ -1,26 +1,28 @@
-"""Paxos Commit: two-phase commit with a quorum for its log, so that no single crash blocks it.
+"""Paxos Commit: non-blocking atomic commit with one Paxos instance per vote.
 
-Promise  Atomic commit that decides as long as F+1 of 2F+1 acceptors and one leader are up.  Its
-         safety needs no clock: a wrong timeout costs time, or aborts at worst.
-How      Each participant's vote is a consensus of its own, one instance of Paxos, on "prepared" or
-         "aborted".  Ballot 0 of an instance belongs to the participant, which so needs no first
-         phase: it sends its vote (2a) to the acceptors.  They report to the leader (2b), one
-         message for all instances.  All prepared: commit.  Any aborted: abort.
-Takeover If votes are missing for too long, a leader runs a higher ballot for all instances.  It has
-         to go on with what it finds, as in Paxos; where it finds nothing, it proposes "aborted".  A
-         participant that waits in vain wakes the next leader.
-Aborts   A participant that missed PREPARE waits for nothing, so it never asks for the outcome.
-         After a timeout, leaders and participants therefore repeat an abort (ABORT) until all
-         participants have acknowledged it.  The paper leaves retransmission to the implementation.
-Beside   With F=0 this is two-phase commit: the only acceptor is the coordinator's disk.
-Faster   With faster=true the acceptors report to all participants: one delay less, more messages.
-Cost     For N participants, with F+1 acceptors in use: NF+3N+F+1 messages and 5 delays.  With
-         colocated=leader, where leaders live with acceptors, 2 messages less: the first vote also
-         tells the leader to begin.  With colocated=full, where all live with participants,
-         N(F+3)-3 messages and 4 delays.  With faster=true N(2F+3) messages and 4 delays; with
-         colocated=leader 1 message less, and with colocated=full (N-1)(2F+3) and 3 delays.
-Model    Asynchronous; links may lose, duplicate and reorder; all nodes may crash and recover; disks
-         keep what they hold.  For progress F acceptors may be down.
+Promise  Atomic commit that decides as long as F+1 of 2F+1 acceptors and one leader are up. Safety
+         does not depend on timing: a premature timeout costs time, or at worst causes an abort.
+How      Each participant's vote is a separate instance of Paxos that chooses "prepared" or
+         "aborted". Ballot 0 of an instance belongs to the participant, which therefore skips phase
+         1 and sends its vote (2a) to the acceptors. Each acceptor reports to the leader (2b) in one
+         message for all instances. The transaction commits if all instances choose "prepared", and
+         aborts if any chooses "aborted".
+Takeover If votes are missing for too long, a leader runs a higher ballot for all instances. As in
+         Paxos, it must adopt any value it finds; where it finds none, it proposes "aborted". A
+         participant that times out contacts the next leader.
+Aborts   A participant that missed PREPARE has no timer, so it never asks for the outcome. After a
+         timeout, leaders and participants therefore retransmit an abort (ABORT) until all
+         participants have acknowledged it. The paper leaves retransmission to the implementation.
+Beside   With F=0 this is two-phase commit (2PC): the only acceptor is the coordinator's disk.
+Faster   With faster=true, the acceptors report to all participants. This saves one delay and costs
+         more messages.
+Cost     For N participants, with F+1 acceptors in use: NF+3N+F+1 messages and 5 delays. With
+         colocated=leader, leaders share nodes with acceptors, which saves 2 messages: the first
+         vote also starts the leader. With colocated=full, both share nodes with participants:
+         N(F+3)-3 messages and 4 delays. With faster=true: N(2F+3) messages and 4 delays; 1 message
+         fewer with colocated=leader; (N-1)(2F+3) messages and 3 delays with colocated=full.
+Model    Asynchronous. Links may lose, duplicate and reorder messages. Any node may crash and
+         recover with its disk intact. Progress tolerates F acceptors being down.
 Source   Gray and Lamport, "Consensus on Transaction Commit" (2006); Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 """
@@ -46,11 +48,11 @@ from playground.protocol.pictures import Cell, Table, grid, picture
 
 Value = Literal["prepared", "aborted"]
 Round = Annotated[int, ranked]
-Number = tuple[Round, Pid]  # a ballot; ordered, and no two leaders share one
-Values = Map[Pid, Value]  # by instance, which has the name of its participant
+Number = tuple[Round, Pid]  # a ballot; totally ordered and unique to one leader
+Values = Map[Pid, Value]  # by instance, which is named after its participant
 Votes = Map[Pid, tuple[Number, Value]]
 
-OWN: Number = (0, "")  # the ballot in which each participant speaks for itself
+OWN: Number = (0, "")  # ballot 0, in which each participant proposes its own vote
 
 
 # fmt: off
@@ -70,7 +72,7 @@ class Timeout(Timer):                      pass  # of a leader
 
 
 class Member(Role):
-    """What every node knows."""
+    """The configuration that every node shares."""
 
     participants: tuple[Pid, ...]
     acceptors: tuple[Pid, ...]
@@ -79,7 +81,7 @@ class Member(Role):
 
 
 class Learner(Member):
-    """Finds out what the acceptors have chosen."""
+    """A node that learns what the acceptors have chosen."""
 
     heard: Number = OWN
     reports: Map[Pid, Values] = Map()  # what acceptors accepted in that ballot
@@ -87,7 +89,7 @@ class Learner(Member):
 
     @upon(Accepted)
     def learn(self, src: Pid, n: Number, values: Values) -> None:
-        """Only votes of the same ballot count together."""
+        """Record an acceptor's report. Only reports from the same ballot count together."""
         if n < self.heard:
             return
         self.reports = (self.reports if n == self.heard else Map()) | {src: values}
@@ -96,7 +98,7 @@ class Learner(Member):
             self.conclude(outcome)
 
     def chosen(self) -> Outcome | None:
-        """Any participant can abort, but to commit takes all."""
+        """Return abort if any instance chose "aborted", commit if all chose "prepared", or None."""
         votes = Counter(vote for values in self.reports.values() for vote in values.items())
         values = [value for (_, value), n in votes.items() if n >= majority(self.acceptors)]
         if "aborted" in values:
@@ -104,10 +106,10 @@ class Learner(Member):
         return "commit" if len(values) == len(self.participants) else None
 
     def conclude(self, outcome: Outcome) -> None:
-        """What comes of it depends on the role."""
+        """Act on the outcome. Each role overrides this."""
 
     def wind_down(self, outcome: Outcome, timer: Timer) -> None:
-        """A commit needs no retransmission: all participants are prepared, and will ask for it."""
+        """Keep the timer only for an abort: after a commit, all are prepared and will inquire."""
         if outcome == "commit":
             self.cancel_timer(timer)
         else:
@@ -128,19 +130,20 @@ class Participant(Learner, commit.ResourceManager):
 
     state: Literal["working", "prepared", "committed", "aborted"] = stable("working")
     vote: Literal["yes", "no"] = "yes"
-    called: int = 0  # the place of the leader that it has called last
+    called: int = 0  # index of the leader it contacted last
 
     @upon(Begin)
     def begin(self) -> None:
-        """The first one prepares, and wakes the leader; one that lives with an acceptor is woken by
-        the vote."""
+        """Prepare, and start the leader. A leader colocated with an acceptor is started by the vote
+        itself.
+        """
         self.prepare_now()
         if self.leaders[0] not in self.acceptors:
             self.send(Start(), to=self.leaders[0])
 
     @upon(PrepareNow)
     def prepare_now(self) -> None:
-        """Phase 2a of its own ballot.  Its vote is on its disk before anybody hears of it."""
+        """Phase 2a of ballot 0: log the vote, then send it to the acceptors."""
         if self.state == "working" and self.vote == "yes":
             self.state = "prepared"
             self.set_timer(Impatience())
@@ -155,7 +158,7 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Prepare)
     def prepare(self, src: Pid) -> None:
-        """If it is asked again, it says the same again, now to all acceptors."""
+        """Vote, or repeat an earlier "prepared" vote, this time to all acceptors."""
         if self.state == "prepared":
             self.say("prepared", self.acceptors)
         else:
@@ -163,7 +166,7 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Impatience)
     def call_leader(self) -> None:
-        """Is there no leader?  Wake the next one."""
+        """On a timeout, contact the next leader if prepared, or retransmit an abort."""
         if self.state == "prepared":
             self.called = (self.called + 1) % len(self.leaders)
             self.send(Start(), to=self.leaders[self.called])
@@ -191,7 +194,7 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this participant vote "no"."""
         self.vote = "no"
 
     @upon(LocalAbort)
@@ -201,17 +204,17 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Lock)
     def lock(self, tx: str) -> None:
-        """From its vote to the decision it keeps its locks."""
+        """Grant a lock request unless this participant is prepared and still holds its locks."""
         if self.state != "prepared":
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """If you have not voted, abort.  If you have, you must hear the outcome."""
+        """Abort if no vote is logged. If prepared, ask a leader for the outcome."""
         if self.state == "prepared":
             self.call_leader()
         elif self.state == "working":
             self.abort()
-        else:  # the crash may have come before the outcome was carried out
+        else:  # the crash may have come before the outcome was applied
             self.output(Decided("commit" if self.state == "committed" else "abort"))
             if self.state == "aborted":
                 self.set_timer(Impatience())
@@ -221,15 +224,15 @@ class Participant(Learner, commit.ResourceManager):
 
 
 class Acceptor(Member):
-    """The log of the transaction, as far as the leaders are concerned."""
+    """An acceptor. Together, the acceptors replace the coordinator's log."""
 
     promised: Number = stable(OWN)
     votes: Votes = stable(Map())
-    fresh: Values = Map()  # what participants said that is not on disk yet
+    fresh: Values = Map()  # participants' votes that are not yet on disk
 
     @upon(Accept)
     def accept(self, src: Pid, n: Number, values: Values) -> None:
-        """Phase 2b."""
+        """Phase 2b: accept the values unless a higher ballot was promised."""
         if n < self.promised:
             if n != OWN:
                 self.send(Refused(n, self.promised), to=src)
@@ -243,7 +246,7 @@ class Acceptor(Member):
             self.send(Accepted(n, values), to=src)
 
     def report(self) -> None:
-        """One write and one message for all participants, or for the first that aborts."""
+        """Log and report the votes in one batch, once all have arrived or one is "aborted"."""
         known = Map((i, value) for i, (_, value) in self.votes.items()) | self.fresh
         if len(known) == len(self.participants) or "aborted" in known.values():
             self.write()
@@ -257,7 +260,7 @@ class Acceptor(Member):
 
     @upon(Lead)
     def promise(self, src: Pid, n: Number) -> None:
-        """Phase 1b.  From now on the participants can't speak for themselves."""
+        """Phase 1b: promise the ballot, and from now on reject participants' ballot-0 votes."""
         if n >= self.promised:
             self.write()
             self.promised = n
@@ -276,7 +279,7 @@ class Acceptor(Member):
 
 
 class Leader(Learner, commit.TransactionManager):
-    """Asks for votes, tells the outcome, and finds it out if votes are missing."""
+    """A leader, which requests votes, resolves missing ones and announces the outcome."""
 
     round: Round = stable(0)
     phase: Literal["idle", "collects", "asks", "commands", "done"] = "idle"
@@ -294,7 +297,7 @@ class Leader(Learner, commit.TransactionManager):
 
     @upon(Timeout)
     def lead(self) -> None:
-        """Phase 1a: votes are missing, so take over from their owners, or from another leader."""
+        """Phase 1a: votes are missing, so take over from the participants or another leader."""
         if self.phase != "done":
             self.round += 1
             self.phase = "asks"
@@ -306,8 +309,9 @@ class Leader(Learner, commit.TransactionManager):
 
     @upon(Promise)
     def command(self, src: Pid, n: Number, votes: Votes) -> None:
-        """Phase 2a: for each instance the latest vote of a majority or, if there is none,
-        "aborted"."""
+        """Phase 2a: for each instance, propose the highest-ballot value that a majority reports, or
+        "aborted" if there is none.
+        """
         if n != (self.round, self.pid) or self.phase != "asks":
             return
         self.promises |= {src: votes}
@@ -324,11 +328,11 @@ class Leader(Learner, commit.TransactionManager):
 
     @upon(Refused)
     def outbid(self, src: Pid, n: Number, seen: Number) -> None:
-        """Usurped: bid higher when it is time."""
+        """Record the ballot that preempted this one, so that the next attempt is higher."""
         self.round = max(self.round, seen[0])
 
     def conclude(self, outcome: Outcome) -> None:
-        """Nothing has to be logged: the acceptors have done it."""
+        """Announce the outcome. It need not be logged, because the acceptors hold the votes."""
         super().conclude(outcome)
         if self.outcome is None:
             self.outcome = outcome
@@ -350,7 +354,7 @@ class Leader(Learner, commit.TransactionManager):
 
 
 class AcceptingLeader(Leader, Acceptor):
-    """A leader that lives with an acceptor: the first vote that arrives tells it to begin."""
+    """A leader colocated with an acceptor. The first vote that arrives starts the leader."""
 
     @upon(Accept)
     def accept(self, src: Pid, n: Number, values: Values) -> None:
@@ -364,7 +368,7 @@ class AcceptingLeader(Leader, Acceptor):
 
 
 class AcceptingParticipant(Participant, Acceptor):
-    """A participant that lives with an acceptor."""
+    """A participant colocated with an acceptor."""
 
     def recover(self) -> None:
         Participant.recover(self)
@@ -374,7 +378,7 @@ class AcceptingParticipant(Participant, Acceptor):
 
 
 class LeadingParticipant(AcceptingLeader, Participant):
-    """All roles on one node."""
+    """A node that is participant, acceptor and leader."""
 
     def recover(self) -> None:
         Participant.recover(self)
@@ -409,10 +413,11 @@ def setup(
     faster: bool = False,
     colocated: Literal["none", "leader", "full"] = "none",
 ) -> Nodes:
-    """Participants p1.., acceptors a1.. a2F+1, leaders l1.. lF+1; colocated: the leaders live with
-    acceptors, or all of them with participants."""
+    """Participants p1.., acceptors a1.. a2F+1 and leaders l1.. lF+1. `colocated` puts the leaders
+    on acceptor nodes (leader), or both on participant nodes (full).
+    """
     if participants < 1 or F < 0:
-        raise ValueError("a transaction needs a participant, and F can't be less than 0")
+        raise ValueError("a transaction needs a participant, and F must not be negative")
     p, a, l = pids("p", participants), pids("a", 2 * F + 1), pids("l", F + 1)
     if colocated == "none":
         roles = [(Leader, l), (Acceptor, a), (Participant, p)]
@@ -424,13 +429,12 @@ def setup(
         rest = p[2 * F + 1 :]
         roles = [(LeadingParticipant, l), (AcceptingParticipant, a[F + 1 :]), (Participant, rest)]
     else:
-        raise ValueError(f"{participants} participants can't hold {2 * F + 1} acceptors")
+        raise ValueError(f"{participants} participants cannot host {2 * F + 1} acceptors")
     return [role(pid, p, a, l, faster) for role, names in roles for pid in names]
 
 
 def model(nodes: Nodes) -> Model:
-    """For progress, F acceptors and as many leaders may be down; any number, as far as safety
-    goes."""
+    """Progress tolerates F acceptors and F leaders being down. Safety tolerates any number."""
     [F] = {len(node.leaders) - 1 for node in nodes if isinstance(node, Member)}
     return Model(links=("lossy", "duplicating", "reordering"), crashes=F)
 
@@ -449,7 +453,7 @@ decided = commit.decided
 
 
 def chosen(system: System) -> dict[Pid, set[Value]]:
-    """What a majority ever accepted in one ballot, by instance."""
+    """Return, for each instance, the values that a majority has ever accepted in one ballot."""
     told = {(pid, i, vote) for pid, votes_ in system.seen(votes) for i, vote in votes_.items()}
     count = Counter((i, vote) for _, i, vote in told)
     found: dict[Pid, set[Value]] = {}
@@ -461,7 +465,7 @@ def chosen(system: System) -> dict[Pid, set[Value]]:
 
 @picture(sees=[commit.votes, commit.decisions])
 def instances(system: System) -> Table:
-    """What the acceptors accepted last for each participant, in which ballot, and the outcome."""
+    """Each acceptor's last accepted value and ballot per participant, and the outcome."""
     cells: dict[tuple[Pid, str], object] = {}
     for a in system.all(Acceptor):
         for i, ((n, leader), value) in a.votes.items():
@@ -473,16 +477,16 @@ def instances(system: System) -> Table:
     return grid("instance", participants, [*acceptors, "outcome"], cells)
 
 
-@always("PX.S1", sees=[votes])
+@always("PX.S1", sees=[votes], label="Agreement per instance")
 def one_choice(system: System) -> Verdict:
-    """Each instance chooses one value for ever."""
+    """Each Paxos instance chooses at most one value."""
     torn = [i for i, values in chosen(system).items() if len(values) > 1]
     return not torn or Clash(f"both prepared and aborted are chosen for {min(torn)}")
 
 
-@always("AC.S6", sees=[votes, commit.decisions])
+@always("AC.S6", sees=[votes, commit.decisions], label="Commit point")
 def commit_point(system: System) -> Verdict:
-    """Before anybody commits, "prepared" is chosen for every participant."""
+    """No site commits before "prepared" is chosen for every participant."""
     ready = {i for i, values in chosen(system).items() if "prepared" in values}
     commits = [pid for pid, d in system.seen(commit.decisions) if d.outcome == "commit"]
     missing = {p.pid for p in system.all(Participant)} - ready

@@ -1,4 +1,4 @@
-"""Paxos Commit gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of Paxos Commit: common mistakes, each of which breaks one rule."""
 
 from playground.protocol import Pid, breaks, majority, upon
 from playground.protocol.commit import Outcome
@@ -8,7 +8,7 @@ from protocols.commit.paxos_commit import Participant, Value, Values
 
 @breaks("AC.S3", search="--set participants=2")
 class Hopeful(Leader):
-    """Where it finds no vote, it proposes "prepared".  Only the participant itself may do so."""
+    """The leader proposes "prepared" for a missing vote, which only the participant may do."""
 
     def suitable_value(self, instance: Pid) -> Value:
         found = [votes[instance] for votes in self.promises.values() if instance in votes]
@@ -17,8 +17,9 @@ class Hopeful(Leader):
 
 @breaks("AC.S3", search="--ask 'p1 Begin' --ask 'p3 Refuse' --timers 0")
 class Democratic(Leader):
-    """It commits if most participants are prepared.  A majority counts among acceptors, never among
-    participants: each of them has a veto."""
+    """The leader commits if a majority of the participants is prepared. Majorities apply only to
+    acceptors: every participant has a veto.
+    """
 
     def chosen(self) -> Outcome | None:
         ready = {
@@ -32,7 +33,7 @@ class Democratic(Leader):
 
 @breaks("AC.S1", search="--set participants=2")
 class Impatient(Participant):
-    """It has voted, waits in vain, and aborts.  But its vote counts without it."""
+    """A prepared participant aborts on a timeout, although its vote may already be chosen."""
 
     @upon(Impatience)
     def call_leader(self) -> None:
@@ -41,7 +42,7 @@ class Impatient(Participant):
 
 @breaks("PX.S1", "AC.S1", search="--set participants=1 --set faster=true")
 class TakesLateVotes(Acceptor):
-    """It takes the vote of a participant though a leader has taken over, and found none."""
+    """The acceptor accepts a participant's vote after a leader has taken over and found none."""
 
     @upon(Accept)
     def accept(self, src: Pid, n: Number, values: Values) -> None:

@@ -1,22 +1,21 @@
-"""Spanner style: two-phase commit between replicated shards, so a crash holds up nobody.
+"""Spanner style: two-phase commit (2PC) across shards replicated by consensus.
 
-Promise  Atomic commit that decides as long as a majority of the zones is up.  Two-phase commit
-         blocks if its coordinator is down with its disk.  Here neither a participant nor the
-         coordinator is a single machine, so none of them is ever down for good.
-How      The data are divided into shards, and each zone has a copy of all of them.  Each zone leads
-         one shard.  What two-phase commit would write to a disk is agreed on by all zones: one
-         consensus for the vote of each shard, and one for the outcome.
-Takeover Whoever has waited too long goes on in place of the others: it proposes "aborted" for
-         shards that have not voted, and the outcome that follows from the votes.  If the leader was
-         only slow, consensus sees to it that both come to the same.
-Beside   Paxos Commit has the same idea, and saves a round trip for each vote: there a participant
-         owns the first ballot of its own vote.
-Cost     (n-1)(5n+6) messages and 11 delays for n zones with Paxos below, 5(n-1) for each record.
-         Leaders that have their promises in advance, as in Spanner, save the first phase of each.
-Model    That of the consensus below, which is Paxos unless you put another one there.  It has to
-         decide even if a single zone proposes, whichever that is: Synod does, and a consensus that
-         waits for the proposal of its leader does not.  Nodes crash and recover; their disks keep
-         what they hold.
+Promise  Atomic commit that decides as long as a majority of the zones is up. Plain two-phase commit
+         blocks while its coordinator's disk is unavailable. Here the participants and the
+         coordinator are replicated, so no single crash takes one down.
+How      The data is divided into shards. Each zone has a replica of every shard, and leads one of
+         them. Every record that two-phase commit would write to disk is instead decided by
+         consensus among the zones: one instance for each shard's vote, and one for the outcome.
+Takeover A zone that times out takes over: it proposes "aborted" for shards that have not voted,
+         and then the outcome that the votes imply. If the leader was only slow, consensus ensures
+         that both reach the same outcome.
+Beside   Paxos Commit uses the same idea and saves a round trip per vote, because each participant
+         owns the first ballot for its own vote.
+Cost     (n-1)(5n+6) messages and 11 delays for n zones on top of Paxos, 5(n-1) per record. Leaders
+         that collect their promises in advance, as in Spanner, skip phase 1 of each.
+Model    That of the underlying consensus protocol, Paxos by default. It must decide even if only
+         one arbitrary zone proposes: Synod does, but a protocol that waits for its leader's
+         proposal does not. Nodes crash and recover with their disks intact.
 Source   Corbett et al., "Spanner: Google's Globally-Distributed Database" (2012); Gray and Lamport,
          "Consensus on Transaction Commit" (2006); "Fault-Tolerant Distributed Services and Paxos"
          (lecture, INF346, 2015).
@@ -29,7 +28,7 @@ from playground.protocol.consensus import Propose
 from playground.protocol.display import Pane, tally
 from playground.protocol.pictures import Table, picture
 
-OUTCOME = "outcome"  # the name of its record; a vote has that of its zone
+OUTCOME = "outcome"  # name of the outcome record; vote records are named after their zones
 
 
 # fmt: off
@@ -39,13 +38,13 @@ class Impatience(Timer):                 pass
 
 
 class Zone(commit.TransactionManager, commit.ResourceManager):
-    """Holds copies of all shards, leads one of them, and may take over any other."""
+    """A zone, which replicates all shards, leads one, and may take over any other."""
 
     zones: tuple[Pid, ...]
-    log: Role  # what each record begins as
+    log: Role  # the initial state of each record's consensus instance
     records: Map[str, Role] = layers(lambda self, name: self.log)
     voted: bool = stable(False)
-    ready: bool = True  # to commit its shard
+    ready: bool = True  # whether it can commit its shard
     known: Map[str, str] = Map()  # the records that are decided
     coordinates: bool = False
 
@@ -57,7 +56,7 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Prepare)
     def prepare(self, src: Pid) -> None:
-        """Vote for your shard.  The vote counts when the zones have agreed on it."""
+        """Propose this shard's vote. The vote counts once consensus has decided it."""
         if not self.voted:
             self.voted = True
             self.output(Voted("yes" if self.ready else "no"))
@@ -80,7 +79,7 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
             self.conclude()
 
     def conclude(self) -> None:
-        """Phase 2: the outcome is a record as well, so it does not matter who writes it."""
+        """Phase 2: propose the outcome. It is a replicated record too, so any zone may write it."""
         votes = [self.known.get(zone) for zone in self.zones]
         if OUTCOME not in self.known and ("aborted" in votes or None not in votes):
             outcome: Outcome = "abort" if "aborted" in votes else "commit"
@@ -88,7 +87,7 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Impatience)
     def take_over(self) -> None:
-        """Somebody is slow, or down.  Go on in its place, one record at a time."""
+        """On a timeout, take over from a slow or crashed zone, one record at a time."""
         if OUTCOME not in self.known:
             self.coordinates = True
             missing = [zone for zone in self.zones if zone not in self.known]
@@ -101,7 +100,7 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
             self.wake_unprepared()
 
     def wake_unprepared(self) -> None:
-        """A zone that missed PREPARE has no timer, and would never look for the outcome."""
+        """Resend PREPARE: a zone that missed it has no timer and would never learn the outcome."""
         unprepared = {zone for zone in self.zones if self.known.get(zone) != "prepared"}
         if silent := unprepared - {self.pid}:
             self.send(Prepare(), to=silent)
@@ -109,17 +108,17 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this zone vote "no"."""
         self.ready = False
 
     @upon(Lock)
     def lock(self, tx: str) -> None:
-        """From its vote to the outcome the locks of its shard are taken."""
+        """Grant a lock request unless this shard has voted and the outcome is still unknown."""
         if not self.voted or OUTCOME in self.known:
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """The others remember what it has forgotten."""
+        """Restart the timer after a vote, to relearn the records from the other zones."""
         if self.voted:
             self.set_timer(Impatience())
 
@@ -159,7 +158,7 @@ decided = commit.decided
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each zone with the replicated record of its shard.  One in doubt waits for any majority."""
+    """Each zone with its shard's replicated record. A zone in doubt waits for any majority."""
     zones = system.all(Zone)
     records = {name: value for z in zones for name, value in z.known.items()}
     disks = {z.pid: records.get(z.pid, "") for z in zones}

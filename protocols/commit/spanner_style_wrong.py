@@ -1,4 +1,4 @@
-"""Spanner style gone wrong."""
+"""Known bugs of Spanner-style commit."""
 
 from playground.protocol import breaks
 from protocols.commit.spanner_style import Zone
@@ -6,7 +6,7 @@ from protocols.commit.spanner_style import Zone
 
 @breaks("AC.S1", search="--set n=2")
 class CountsUnwritten(Zone):
-    """It counts a record as soon as it proposes it.  But the zones may agree on another one."""
+    """A zone treats a record as decided when it proposes it, but consensus may decide otherwise."""
 
     def write(self, name: str, value: str) -> None:
         super().write(name, value)

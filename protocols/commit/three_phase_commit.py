@@ -1,25 +1,27 @@
-"""Three-phase commit: nobody is ever in doubt while somebody has committed, so nobody has to wait.
+"""Three-phase commit (3PC): non-blocking atomic commit in a synchronous system.
 
-Promise  Atomic commit (3PC) without blocking: whoever crashes, all others decide, as long as one
-         site stays up.  It takes a world in which silence is a proof: see Model.
-How      Between the vote and the commit comes one more phase.  The coordinator logs "precommitted",
-         tells everybody, and commits only when all that are up have confirmed it.
-States   q initial, w waiting (voted "yes"), p precommitted, a aborted, c committed; with a quorum
-         also pa, about to abort.
-Why      A site that finds the coordinator silent asks the others for their states.  If none is in
-         p, nobody can have committed, not even one that is down: abort.  If one is in p, nobody can
-         have aborted: bring all to p, and commit.  With two phases, both can have happened.
-Turns    A tick is a timeout, longer than any exchange of messages.  The coordinator acts at every
-         tick, p1 after 2 ticks without it, p2 after 4, ...  All count from the same tick, and a
-         successor's messages do not restart the count, so no two sites lead at the same time.
-Recovery A site that was down asks for the outcome, and does not count as one that is up: it does
-         not know what was decided without it.  If all were down at once, nobody answers.
-Model    Synchronous: what is sent before a tick arrives before it, so a silent site is down.
-         A message that is late, or a partition, can break agreement.  With termination=quorum it
-         can't: a decision then takes a majority of the participants, as in Paxos, and a minority is
-         blocked.
-Cost     5N messages and 5 delays until all have committed.  A participant hears of the commit after
-         5 disk writes, one after the other, and its own is the sixth.
+Promise  Atomic commit without blocking: whichever sites crash, the others decide, as long as one
+         site stays up. This requires that a timeout proves a crash: see Model.
+How      An extra phase separates the vote from the commit. The coordinator logs "precommitted",
+         notifies all participants, and commits only when all running ones have acknowledged.
+States   q initial, w waiting (voted "yes"), p precommitted, a aborted, c committed; with quorum
+         termination also pa, preaborted.
+Why      A site that times out on the coordinator asks the others for their states. If none is in p,
+         no site can have committed, not even a crashed one, so it aborts. If one is in p, no site
+         can have aborted, so it moves all to p and commits. With only two phases, neither outcome
+         could be ruled out.
+Turns    A tick is a timeout, longer than any message exchange. The coordinator acts at every tick,
+         p1 after 2 ticks without a message from it, p2 after 4, and so on. All sites count from the
+         same tick, and a successor's messages do not restart the count, so no two sites lead at the
+         same time.
+Recovery A recovered site asks for the outcome, and takes no part in termination, because it does
+         not know what was decided while it was down. After a total failure, no site can answer.
+Model    Synchronous: a message sent before a tick arrives before it, so a silent site has crashed.
+         A late message or a partition can violate agreement (split brain). With termination=quorum
+         it cannot: a decision then needs a majority of the participants, as in Paxos, and a
+         minority blocks.
+Cost     5N messages and 5 delays until all have committed. A participant learns of the commit after
+         5 sequential disk writes, and its own is the sixth.
 Source   Skeen, "Nonblocking Commit Protocols" (1981), and "A Quorum-Based Commit Protocol" (1982);
          Bernstein, Hadzilacos and Goodman (1987), chapter 7; Keidar and Dolev (1995), for numbered
          attempts; Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
@@ -40,8 +42,8 @@ Ballot = Literal["yes", "no"]
 State = Literal["q", "w", "p", "pa", "a", "c"]
 Attempt = tuple[Annotated[int, ranked], Pid]
 
-FIRST: Attempt = (0, "")  # the one of the coordinator
-# What makes silence a proof.
+FIRST: Attempt = (0, "")  # the coordinator's attempt
+# The assumptions under which a timeout proves a crash.
 SILENCE: frozenset[Assumption] = TRUST | {"synchrony", "reliable links"}
 
 ENDED: dict[Outcome, State] = {"commit": "c", "abort": "a"}
@@ -64,17 +66,17 @@ class Moved(Message,     label="MOVED"):     n: Attempt
 
 
 class Site(Role):
-    """What the coordinator and the participants have in common."""
+    """The state and behavior shared by the coordinator and the participants."""
 
     sites: tuple[Pid, ...]
     participants: tuple[Pid, ...]
     state: State = stable("q")
-    away: bool = False  # it was down, and does not know what was decided without it
+    away: bool = False  # recovered, and unaware of what was decided while it was down
     leads: Literal["", "asks", "moves"] = ""
     acks: frozenset[Pid] = frozenset()
 
     def precommit_all(self) -> None:
-        """Phase 2: before anybody commits, all must know that nobody will abort."""
+        """Phase 2: send PRECOMMIT, so that all sites rule out an abort before any commits."""
         self.state = "p"
         self.leads = "moves"
         self.acks = frozenset({self.pid})
@@ -91,7 +93,7 @@ class Site(Role):
         return self.acks >= {*self.participants}
 
     def decide(self, outcome: Outcome) -> None:
-        """Phase 3."""
+        """Phase 3: apply the outcome and broadcast it."""
         self.finish(outcome)
         self.send(Decision(outcome), to=self.others())
 
@@ -118,10 +120,10 @@ class Site(Role):
         return "commit" if self.state == "c" else "abort"
 
     def recover(self) -> None:
-        """If you have not begun, abort.  If you have, you may only ask."""
+        """Abort if still in the initial state. If undecided, ask the others for the outcome."""
         if self.state == "q":
             self.finish("abort")
-        elif self.decided():  # the crash may have come before it was carried out
+        elif self.decided():  # the crash may have come before it was applied
             self.output(Decided(self.outcome()))
         else:
             self.away = True
@@ -138,7 +140,7 @@ class Coordinator(Site, commit.TransactionManager):
 
     @upon(Begin)
     def begin(self) -> None:
-        """Phase 1."""
+        """Phase 1: ask the participants to vote."""
         if self.state == "q":
             self.state = "w"
             self.send(CanCommit(), to=self.participants)
@@ -155,7 +157,7 @@ class Coordinator(Site, commit.TransactionManager):
 
     @upon(Tick)
     def time_out(self) -> None:
-        """Whoever has not answered by now is down."""
+        """Treat every participant that has not replied by this tick as crashed."""
         if self.away:
             self.send(Inquire(), to=self.others())
         elif self.state == "w":
@@ -164,7 +166,7 @@ class Coordinator(Site, commit.TransactionManager):
             self.go_on_without()
 
     def go_on_without(self) -> None:
-        """A site that is down needs no confirmation: it will ask when it is back."""
+        """Commit without the missing acknowledgments: a crashed site inquires when it recovers."""
         self.decide("commit")
 
     def __pane__(self) -> Pane:
@@ -178,14 +180,14 @@ class Coordinator(Site, commit.TransactionManager):
 
 
 class Voter(Site, commit.ResourceManager):
-    """A resource manager (RM) up to its vote."""
+    """A resource manager (RM), without a termination protocol."""
 
     vote: Ballot = "yes"
-    silence: int = 0  # ticks since it heard from the coordinator; with a quorum, from any leader
+    silence: int = 0  # ticks since the coordinator's last message (quorum: any leader's)
 
     @upon(CanCommit)
     def cast(self, src: Pid) -> None:
-        """Its vote is on its disk before anybody hears of it."""
+        """Log the vote, then send it."""
         self.silence = 0
         if self.state == "q" and self.vote == "yes":
             self.state = "w"
@@ -198,7 +200,7 @@ class Voter(Site, commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this participant vote "no"."""
         self.vote = "no"
 
     @upon(LocalAbort)
@@ -208,13 +210,14 @@ class Voter(Site, commit.ResourceManager):
 
     @upon(Lock)
     def lock(self, tx: str) -> None:
-        """From its vote to the decision it keeps its locks."""
+        """Grant a lock request unless this participant has voted and not yet decided."""
         if self.state == "q" or self.decided():
             self.output(Granted(tx))
 
     def turn(self) -> int:
-        """After how many silent ticks it leads: nobody does whose turn comes later than that of
-        another one who is up."""
+        """Return after how many silent ticks this site takes over. Turns are staggered, so a
+        running site finishes before the next one starts.
+        """
         return 2 * self.participants.index(self.pid) + 2
 
     def __pane__(self) -> Pane:
@@ -228,7 +231,7 @@ class Voter(Site, commit.ResourceManager):
 
 
 class Participant(Voter):
-    """Skeen's termination: the sites that are up decide by what they know together."""
+    """A participant with Skeen's termination: running sites decide from their joint states."""
 
     states: frozenset[State] = frozenset()
 
@@ -242,7 +245,7 @@ class Participant(Voter):
 
     @upon(Tick)
     def time_out(self) -> None:
-        """Without a vote it is free to abort.  With one, somebody has to lead."""
+        """On a tick, abort if this site has not voted; otherwise advance the termination protocol."""
         if self.away:
             self.send(Inquire(), to=self.others())
         elif self.state == "q":
@@ -255,7 +258,7 @@ class Participant(Voter):
             self.wait()
 
     def wait(self) -> None:
-        """When it is your turn, ask the others for their states."""
+        """Count a silent tick. On this site's turn, ask the others for their states."""
         self.silence += 1
         if self.silence == self.turn():
             self.leads = "asks"
@@ -264,7 +267,9 @@ class Participant(Voter):
 
     @upon(StateReq)
     def report(self, src: Pid) -> None:
-        """Keep counting ticks: the sender may have crashed before it reached the other sites."""
+        """Report the state, but keep counting ticks: the sender may have crashed before it reached
+        the other sites.
+        """
         if not self.away:
             self.send(StateIs(self.state), to=src)
 
@@ -274,7 +279,7 @@ class Participant(Voter):
             self.states |= {state}
 
     def terminate(self) -> None:
-        """The rules TR1 to TR4.  Whoever has not answered is down."""
+        """Apply termination rules TR1 to TR4, treating sites that have not replied as crashed."""
         if "a" in self.states:
             self.decide("abort")
         elif "c" in self.states:
@@ -286,7 +291,7 @@ class Participant(Voter):
 
 
 class QuorumCoordinator(Coordinator):
-    """It needs a majority to commit, and time does not help it."""
+    """A coordinator that commits only with acknowledgments from a majority, never on a timeout."""
 
     def confirmed(self) -> bool:
         return len(self.acks & {*self.participants}) >= majority(self.participants)
@@ -301,17 +306,18 @@ class QuorumCoordinator(Coordinator):
 
 
 class QuorumParticipant(Voter):
-    """Quorum termination: silence proves nothing, so a majority has to move together.  Attempts are
-    numbered, and the latest one that is found wins: else one majority could commit after another
-    one has aborted."""
+    """A participant with quorum termination. A timeout proves nothing, so a decision needs a
+    majority. Attempts are numbered and the latest one found wins; otherwise one majority could
+    commit after another has aborted.
+    """
 
     promised: Attempt = stable(FIRST)
-    moved: Attempt = stable(FIRST)  # the attempt in which it came into its state
+    moved: Attempt = stable(FIRST)  # the attempt in which it entered its current state
     found: Map[Pid, tuple[Attempt, State]] = Map()
 
     @upon(PreCommit)
     def precommit(self, src: Pid) -> None:
-        """The coordinator's attempt is the first one."""
+        """Precommit in the coordinator's attempt, unless a later attempt was promised."""
         self.silence = 0
         if self.state in ("w", "p") and self.promised == FIRST:
             self.state = "p"
@@ -327,7 +333,7 @@ class QuorumParticipant(Voter):
                 self.lead()
 
     def lead(self) -> None:
-        """Ask a majority to follow you, and nobody before you."""
+        """Start a new attempt: ask a majority to promise to ignore earlier ones."""
         self.leads = "asks"
         self.found = Map()
         self.acks = frozenset()
@@ -344,7 +350,9 @@ class QuorumParticipant(Voter):
 
     @upon(Elected)
     def choose_state(self, src: Pid, n: Attempt, moved: Attempt, state: State) -> None:
-        """Go on with the latest attempt of a majority; if it was none, nobody has committed."""
+        """Adopt the state of the latest attempt that a majority reports. If none of them has
+        precommitted in it, no site has committed, so move toward abort.
+        """
         if self.leads != "asks" or n != self.promised:
             return
         self.found |= {src: (moved, state)}
@@ -371,7 +379,7 @@ class QuorumParticipant(Voter):
                 self.decide("commit" if self.state == "p" else "abort")
 
     def recover(self) -> None:
-        """Its disk tells all that it has promised, so it takes part again."""
+        """Rejoin the termination protocol, which is safe because all promises are on disk."""
         if self.state == "q" or self.decided():
             super().recover()
 
@@ -397,7 +405,7 @@ label_as(Move, lambda m: f"{describe(m.n)} · to {_STATE_NAMES[m.state]}")
 
 
 def setup(participants: int = 3, termination: Literal["skeen", "quorum"] = "skeen") -> Nodes:
-    """c and p1, p2, ...; how the participants go on without the coordinator."""
+    """Coordinator c and participants p1, p2, ...; `termination` is how they finish without c."""
     if participants < 1:
         raise ValueError("a transaction needs a participant")
     p = pids("p", participants)
@@ -422,9 +430,9 @@ isolation = commit.isolation
 decided = commit.decided
 
 
-@always("3PC.S1", sees=[commit.decisions], needs=SILENCE)
+@always("3PC.S1", sees=[commit.decisions], needs=SILENCE, label="Non-blocking condition")
 def nobody_behind(system: System) -> Verdict:
-    """While somebody has committed, nobody who is up may still think of aborting."""
+    """Once any site has committed, no running site is in a state from which it could abort."""
     committed = [pid for pid, d in system.seen(commit.decisions) if d.outcome == "commit"]
     behind = [p.pid for p in system.up(Participant) if p.state in ("q", "w") and not p.away]
     if committed and behind:
@@ -444,7 +452,7 @@ ON_DISK = {"w": "wait", "p": "precommit", "pa": "preabort", "a": "abort", "c": "
 
 
 def awaited(site: Site, leaders: set[Pid]) -> set[Pid]:
-    """Whose message would let this site go on."""
+    """Return the sites whose message this site is waiting for."""
     if site.state == "q" or site.decided():
         return set()
     if site.away or site.leads == "asks":
@@ -458,7 +466,7 @@ def awaited(site: Site, leaders: set[Pid]) -> set[Pid]:
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each site with the state on its disk, its locks, and whom it waits for."""
+    """Each site's logged state, its locks, and the sites it waits for."""
     leaders = {s.pid for s in system.up(Site) if s.leads}
     disks = {s.pid: ON_DISK.get(s.state, "") for s in system.all(Site)}
     waits = {s.pid: awaited(s, leaders) for s in system.all(Site)}

@@ -1,5 +1,4 @@
-"""Three-phase commit gone wrong: mistakes that are easily made, each in the one rule that it
-breaks."""
+"""Known bugs of three-phase commit: common mistakes, each of which breaks one rule."""
 
 from playground.protocol import Pid, Tick, breaks, upon
 from protocols.commit.three_phase_commit import Participant, StateReq
@@ -7,8 +6,9 @@ from protocols.commit.three_phase_commit import Participant, StateReq
 
 @breaks("AC.S1", search="--crashes 1")
 class Naive(Participant):
-    """It asks nobody: if the coordinator is silent it aborts in w, and commits in p.  But others
-    may be in another state."""
+    """On a timeout, a participant decides from its own state: abort in w, commit in p. Other
+    participants may be in a different state.
+    """
 
     @upon(Tick)
     def time_out(self) -> None:
@@ -19,8 +19,9 @@ class Naive(Participant):
 
 @breaks("AC.S1", "3PC.S1", search="--crashes 2 --recoveries 0")
 class SkipsPhase(Participant):
-    """It leads, finds that somebody is precommitted, and commits at once.  If it crashes as it
-    tells the others, they know of nobody who is precommitted."""
+    """A new coordinator that finds a precommitted site commits immediately. If it crashes during
+    its broadcast, the survivors may find no precommitted site, and abort.
+    """
 
     def precommit_all(self) -> None:
         self.decide("commit")
@@ -28,7 +29,7 @@ class SkipsPhase(Participant):
 
 @breaks("AC.S1", search="--crashes 2 --recoveries 1")
 class CommitsOnReturn(Participant):
-    """It comes back precommitted, and commits.  The others may have aborted without it."""
+    """A site that recovers in state p commits, although the others may have aborted meanwhile."""
 
     def recover(self) -> None:
         if self.state == "p":
@@ -39,7 +40,7 @@ class CommitsOnReturn(Participant):
 
 @breaks("AC.S1", search="3pc_back_too_early --until 1 --crashes 1 --recoveries 1")
 class NeverAway(Participant):
-    """It comes back, and counts as if it had never been away."""
+    """A recovered site takes part in termination as if it had never crashed."""
 
     def recover(self) -> None:
         super().recover()
@@ -48,8 +49,9 @@ class NeverAway(Participant):
 
 @breaks("AC.S1", search="3pc_two_leaders --until 2 --crashes 2 --recoveries 0")
 class RestartsTimeout(Participant):
-    """It restarts its timeout on a state request.  If the request reaches only some sites, two of
-    them can take over in the same round."""
+    """A site restarts its timeout on a state request. If the request reaches only some sites, two
+    of them can take over in the same round.
+    """
 
     @upon(StateReq)
     def report(self, src: Pid) -> None:

@@ -1,22 +1,21 @@
-"""Two-phase commit in a tree: each site asks those that it has called, and answers for all of them.
+"""Tree commit: hierarchical two-phase commit (2PC), where each site votes for its subtree.
 
-Promise  Atomic commit, as two-phase commit has it, among sites of which each knows only its own
-         neighbours.
-Why      A transaction spreads by calls: a site calls others, which call others.  Nobody knows them
-         all.  So each inner site is a participant for the one above it, and the coordinator for
-         those below it.  It votes "yes" only when all below it have done so.
-Blocking A site that has voted "yes" has to wait for the one above.  If an inner site crashes, all
-         below it are in doubt, though the root and the rest of the tree may have committed long
-         ago.
-Roles    p1 is the root, and each site calls up to `width` others.  `Impatience` gives up what is
-         not voted on, asks again for the outcome, or tells it again to those that have not
+Promise  The atomic commit guarantees of two-phase commit, among sites that know only their
+         neighbors.
+Why      A transaction spreads through nested calls, so no site knows all the others. Each inner
+         site is therefore a participant for its parent and the coordinator for its children. It
+         votes "yes" only after all its children have.
+Blocking A site that has voted "yes" must wait for its parent. If an inner site crashes, its whole
+         subtree is in doubt, even if the root and the rest of the tree committed long ago.
+Roles    p1 is the root, and each site calls up to `width` others. `Impatience` aborts if the site
+         has not voted, asks again for the outcome, or resends the outcome to children that have not
          acknowledged it.
-Cost     3(n-1) messages, and n-1 to acknowledge them.  All know the outcome after 3 delays for each
-         level below the root; a root that calls all others itself is plain two-phase commit.
-Model    Asynchronous; links may lose, duplicate and reorder; all nodes may crash and recover; disks
-         keep what they hold.
+Cost     3(n-1) messages, plus n-1 acknowledgments. All sites know the outcome after 3 delays per
+         level below the root. A root that calls all other sites directly is plain two-phase commit.
+Model    Asynchronous. Links may lose, duplicate and reorder messages. Any node may crash and
+         recover with its disk intact.
 Source   Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database
-         Management System" (1986), without its presumptions.
+         Management System" (1986), without presumed abort or presumed commit.
 """
 
 from playground.protocol import Ask, Map, Message, Model, Nodes, Pid, System, Timer, commit, pids
@@ -37,20 +36,20 @@ class Impatience(Timer):                   pass
 
 
 class Site(commit.TransactionManager, commit.ResourceManager):
-    """Votes for itself and all below it."""
+    """A site, which votes for itself and its subtree."""
 
     above: Pid | None
     below: tuple[Pid, ...]
     vote: Ballot | None = stable(None)
     outcome: Outcome | None = stable(None)
-    ready: bool = True  # to commit its own part
+    ready: bool = True  # whether it can commit its own part
     asked: bool = False
     votes: Map[Pid, Ballot] = Map()
-    told: frozenset[Pid] = frozenset()  # who has acknowledged the outcome
+    told: frozenset[Pid] = frozenset()  # children that have acknowledged the outcome
 
     @upon(Begin)
     def begin(self) -> None:
-        """Ask those below you to prepare, unless you know your vote without them."""
+        """Ask the children to prepare, unless this site's vote is already determined."""
         self.asked = True
         self.conclude()
         if self.vote is None:
@@ -70,7 +69,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         self.conclude()
 
     def conclude(self) -> None:
-        """One "no" is enough; for a "yes" all below must have said so."""
+        """Vote "no" on any refusal, and "yes" once every child has voted "yes"."""
         if self.vote is None and self.asked:
             if not self.ready or "no" in self.votes.values():
                 self.say("no")
@@ -81,7 +80,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         return len(self.votes) == len(self.below)
 
     def say(self, vote: Ballot) -> None:
-        """Tell the site above.  After a "no", or at the root, the outcome is settled."""
+        """Log the vote and send it to the parent. A "no", or the root's vote, fixes the outcome."""
         self.vote = vote
         self.output(Voted(vote))
         if vote == "no" or self.above is None:
@@ -110,7 +109,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Inquire)
     def answer(self, src: Pid) -> None:
-        """If the question never reached you, you have not voted, and may abort."""
+        """Reply with the outcome if it is known. A site that was never asked to vote may abort."""
         if self.vote is None and not self.asked:
             self.say("no")
         elif self.outcome is not None:
@@ -128,8 +127,9 @@ class Site(commit.TransactionManager, commit.ResourceManager):
             self.set_timer(Impatience())
 
     def recover(self) -> None:
-        """Carry out what is on disk: the crash may have come right after the write.  Without a
-        vote there, abort."""
+        """Redo the logged vote or outcome, since the crash may have come right after the write.
+        Abort if no vote is logged.
+        """
         if self.outcome is not None:
             self.output(Decided(self.outcome))
         elif self.vote is not None:
@@ -140,12 +140,12 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this site vote "no"."""
         self.ready = False
 
     @upon(Lock)
     def lock(self, tx: str) -> None:
-        """From its vote to the outcome its locks are taken."""
+        """Grant a lock request unless this site has voted and the outcome is still unknown."""
         if self.vote is None or self.outcome is not None:
             self.output(Granted(tx))
 
@@ -166,7 +166,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 def setup(n: int = 5, width: int = 2) -> Nodes:
     """n sites, of which each calls up to `width` others."""
     if n < 1 or width < 1:
-        raise ValueError("a tree has a root, and branches")
+        raise ValueError("n and width must be at least 1")
     p = pids("p", n)
     return [
         Site(pid, p[(i - 1) // width] if i else None, p[width * i + 1 : width * (i + 1) + 1])
@@ -175,7 +175,7 @@ def setup(n: int = 5, width: int = 2) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may be down; but while one is, those below it may have to wait."""
+    """Any number of sites may be down, but the subtree of a crashed site may block."""
     return Model(links=("lossy", "duplicating", "reordering"), crashes=len(nodes))
 
 
@@ -193,7 +193,7 @@ decided = commit.decided
 
 @picture(sees=[commit.votes, commit.decisions])
 def tree(system: System) -> Network:
-    """The tree of sites, and who waits for whom.  A site in doubt holds its locks."""
+    """The tree of sites, and which site waits for which. A site in doubt holds its locks."""
     graph = {s.pid: (*s.below, s.above) if s.above else s.below for s in system.all(Site)}
     waits = []
     for s in system.up(Site):

@@ -1,34 +1,36 @@
-"""Two-phase commit: the sites of a transaction all commit it, or all abort it.
+"""Two-phase commit (2PC): blocking atomic commit with a single coordinator.
 
-Promise  Atomic commit (2PC) with veto.  "Log locally, commit globally".
-         AC.S1-S2 agreement: no two sites decide differently, and nobody changes its mind
+Promise  Atomic commit in which every participant has a veto. "Log locally, commit globally".
+         AC.S1-S2 agreement: no two sites decide differently, and decisions are final
          AC.S3    one "no" must abort: commit only if every participant has voted "yes"
-         AC.S4-S5 in between, a prepared participant keeps its locks, and does not abort on its own
-         AC.S6    the commit point is one record in the log of the coordinator
+         AC.S4-S5 until the decision, a prepared participant keeps its locks and may not abort
+         AC.S6    the commit point is one record in the coordinator's log
 How      Phase 1: the coordinator (transaction manager, TM) asks the participants (resource
-         managers, RM) to prepare.  Each logs what it would need to do either way, and votes.
-         Phase 2: if all voted "yes" the coordinator logs COMMIT, else it aborts; then it tells
-         them, until they acknowledge.
-Blocking A prepared participant does not know the outcome.  If the coordinator is down, it can only
-         ask again and wait, and keep its locks.  With cooperative=true the participants also ask
-         each other, which helps unless all that can be reached are prepared.  So the coordinator
-         has to come back; and a participant that nobody asks to vote must give up (LocalAbort).
-Options  presume: what a coordinator answers without a record, and so what it need not log or have
-         acknowledged.  "nothing" logs everything; "abort" saves the records and acks of an abort;
-         "commit" saves the acks of a commit, for one more record before it asks anybody.  A
-         ReadOnly participant leaves after phase 1.  An operator may overrule it (Heuristic).
-Limits   With presume=abort, an abort is sent only once.  A participant that loses both PREPARE and
+         managers, RM) to prepare. Each logs what it needs to either commit or abort, and votes.
+         Phase 2: if all voted "yes", the coordinator logs COMMIT; otherwise it aborts. It then
+         resends the decision until the participants acknowledge it.
+Blocking A prepared participant is in doubt about the outcome. While the coordinator is down, it can
+         only keep asking and hold its locks. With cooperative=true the participants also ask each
+         other, which helps unless all reachable ones are prepared. Progress therefore needs the
+         coordinator to recover, and a participant that is never asked to vote must abort on its own
+         (LocalAbort).
+Options  `presume` is the coordinator's answer when it has no record, which determines what it need
+         not log or have acknowledged. "nothing" logs everything. "abort" (presumed abort) saves the
+         records and acks of an abort. "commit" (presumed commit) saves the acks of a commit, but
+         needs an extra record before phase 1. A ReadOnly participant leaves after phase 1. An
+         operator may force a participant's outcome (Heuristic).
+Limits   With presume=abort, an abort is sent only once. A participant that loses both PREPARE and
          the abort stays undecided until `LocalAbort`, which stands for its own timeout.
-Forms    ask c Begin: the coordinator asks everybody, 3N messages and 3 delays, then N acks.
-         ask p1 Begin (Lamport and Gray): p1 prepares, and its own Prepared message starts the
-         coordinator: 3N-1 messages, 4 delays.  With colocated=true the coordinator is on p1's node:
-         3N-3 messages, 3 delays.  Ask each one PrepareNow: 2N messages, 2 delays.
-         N+1 disk writes are on the way to the decision, and one more unless presume=abort.
-Model    Asynchronous; links may lose, duplicate and reorder; all nodes may crash and recover; disks
-         keep what they hold.
+Forms    ask c Begin: the coordinator asks every participant; 3N messages and 3 delays, then N acks.
+         ask p1 Begin (Lamport and Gray): p1 prepares, and its Prepared message starts the
+         coordinator; 3N-1 messages, 4 delays. With colocated=true the coordinator is on p1's node:
+         3N-3 messages, 3 delays. Ask each participant to PrepareNow: 2N messages, 2 delays. The
+         decision takes N+1 disk writes, and one more unless presume=abort.
+Model    Asynchronous. Links may lose, duplicate and reorder messages. Any node may crash and
+         recover with its disk intact.
 Source   Gray, "Notes on Data Base Operating Systems", 1978; Mohan, Lindsay and Obermarck, 1986
          (presumptions, read-only votes); Bernstein, Hadzilacos and Goodman, 1987, chapter 7
-         (cooperative termination); Gray and Lamport, 2006 (counts).  Chase, "Distributed Systems,
+         (cooperative termination); Gray and Lamport, 2006 (counts). Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 """
 
@@ -62,17 +64,17 @@ class Resend(Timer):                       pass
 # fmt: on
 
 OPENING: dict[Presume, Log] = {"nothing": ("BEGIN",), "abort": (), "commit": ("COLLECT",)}
-"""What the coordinator logs before it asks anybody."""
+"""The records that the coordinator logs before it sends PREPARE."""
 
 REMEMBERED: dict[Presume, tuple[Outcome, ...]] = {
     "nothing": ("commit", "abort"),
     "abort": ("commit",),
     "commit": ("abort",),
 }
-"""The outcomes that it remembers until all have acknowledged them."""
+"""The outcomes that the coordinator remembers until every participant has acknowledged them."""
 
 PRESUMED: dict[Presume, Outcome] = {"nothing": "abort", "abort": "abort", "commit": "commit"}
-"""What it answers when it remembers nothing."""
+"""The coordinator's answer when it has no record of the transaction."""
 
 ENDED: dict[Outcome, State] = {"commit": "committed", "abort": "aborted"}
 BALLOT: dict[State, Ballot] = {"prepared": "yes", "readonly": "readonly", "aborted": "no"}
@@ -90,20 +92,20 @@ class Coordinator(commit.TransactionManager):
 
     @upon(Begin)
     def begin(self) -> None:
-        """Phase 1: ask all who have not voted yet to prepare."""
+        """Phase 1: send PREPARE to every participant that has not voted yet."""
         self.open()
         if self.phase == "waiting":
             self.send(Prepare(), to=set(self.participants) - set(self.votes))
 
     @upon(Request)
     def begin_with(self, src: Pid) -> None:
-        """Lamport and Gray: the Prepared message of the first participant is the request."""
+        """Treat the first participant's Prepared message as the request (Lamport and Gray)."""
         self.collect(src, "yes")
         self.begin()
 
     @upon(Vote)
     def collect(self, src: Pid, vote: Ballot) -> None:
-        """One "no" aborts.  The last of all "yes" commits."""
+        """Record a vote. Abort on the first "no", and commit once all participants agree."""
         self.open()
         if self.phase != "waiting":
             return
@@ -115,14 +117,15 @@ class Coordinator(commit.TransactionManager):
 
     @upon(VoteTimeout)
     def give_up(self) -> None:
-        """A missing vote is a "no"."""
+        """Abort on a timeout: a missing vote counts as "no"."""
         if self.phase == "waiting":
             self.decide("abort")
 
     @upon(Inquire)
     def answer(self, src: Pid) -> None:
-        """While it waits for votes, it does not know the answer.  Without a record it answers what
-        is presumed; if it was never asked to begin, it makes sure of that by aborting."""
+        """Answer an inquiry, unless votes are still being collected. Without a record, reply with
+        the presumed outcome. If the transaction was never begun, abort it first.
+        """
         if self.phase == "idle":
             self.decide("abort")
         elif self.phase != "waiting":
@@ -130,7 +133,7 @@ class Coordinator(commit.TransactionManager):
 
     @upon(Ack)
     def acknowledge(self, src: Pid) -> None:
-        """END: all know the outcome, so nobody will ask any more."""
+        """Record an ack. After the last one, no participant will inquire, so log END and forget."""
         if self.phase in ("committed", "aborted"):
             self.acks |= {src}
             if self.acks >= self.concerned():
@@ -144,8 +147,9 @@ class Coordinator(commit.TransactionManager):
             self.set_timer(Resend())
 
     def recover(self) -> None:
-        """Carry out what was decided; abort what was only begun, or is unknown.  The latter is
-        never begun again: its number shows that it is older than this life of the coordinator."""
+        """Redo a logged decision, and abort a transaction that was only begun or is unknown. An
+        unknown transaction is never restarted: its id shows that it predates this restart.
+        """
         self.phase = "forgotten"
         if "END" not in self.log:
             if "COMMIT" in self.log:
@@ -158,14 +162,14 @@ class Coordinator(commit.TransactionManager):
                 self.output(Decided("abort"))
 
     def open(self) -> None:
-        """The coordinator hears of the transaction for the first time."""
+        """Start tracking the transaction, on the first message about it."""
         if self.phase == "idle":
             self.log += OPENING[self.presume]
             self.phase = "waiting"
             self.set_timer(VoteTimeout())
 
     def decide(self, outcome: Outcome) -> None:
-        """The commit point is the record of COMMIT: it is on disk before anybody hears of it."""
+        """Log the decision, then announce it. Writing COMMIT is the commit point."""
         if outcome == "commit":
             self.log += ("COMMIT",)
         elif self.presume != "abort":
@@ -173,8 +177,9 @@ class Coordinator(commit.TransactionManager):
         self.announce(outcome)
 
     def announce(self, outcome: Outcome) -> None:
-        """Phase 2: tell everybody except those that voted "no" or only read.  Remember the outcome
-        until they all know it, unless it is what is presumed anyway."""
+        """Phase 2: send the decision to all participants except those that voted "no" or read-only.
+        Remember it until they acknowledge, unless it is the presumed outcome.
+        """
         self.phase = "committed" if outcome == "commit" else "aborted"
         self.cancel_timer(VoteTimeout())
         self.output(Decided(outcome))
@@ -185,14 +190,14 @@ class Coordinator(commit.TransactionManager):
             self.forget()
 
     def forget(self) -> None:
-        """Nothing is left but what is presumed."""
+        """Discard the transaction's state. Later inquiries get the presumed outcome."""
         self.phase = "forgotten"
         self.cancel_timer(Resend())
         self.votes = Map()
         self.acks = frozenset()
 
     def outcome(self) -> Outcome:
-        """The answer to whoever asks: what it remembers, or else what is presumed."""
+        """Return the remembered outcome, or the presumed one if the transaction is forgotten."""
         if self.phase == "forgotten":
             return PRESUMED[self.presume]
         return "commit" if self.phase == "committed" else "abort"
@@ -214,7 +219,7 @@ class Coordinator(commit.TransactionManager):
 
 
 class Participant(commit.ResourceManager):
-    """A resource manager (RM).  As long as its log is empty, it may still abort by itself."""
+    """A resource manager (RM). While its log is empty, it may still abort unilaterally."""
 
     coordinator: Pid
     participants: tuple[Pid, ...]
@@ -223,24 +228,24 @@ class Participant(commit.ResourceManager):
     log: Log = stable(())
     state: State = "working"
     vote: Ballot = "yes"
-    locked: bool = False  # it has held its locks since it began to work, and may not release them
+    locked: bool = False  # whether it must keep the locks that it took while working
     queue: tuple[str, ...] = ()
 
     @upon(Begin)
     def ask_to_begin(self) -> None:
-        """The first participant prepares, and its Prepared message starts the coordinator."""
+        """Prepare as the first participant. The Prepared message starts the coordinator."""
         if self.may_prepare_unasked():
             self.cast(first=True)
 
     @upon(PrepareNow)
     def prepare_now(self) -> None:
-        """The request to prepare is only a suggestion."""
+        """Prepare and vote without waiting for PREPARE (unsolicited vote)."""
         if self.may_prepare_unasked():
             self.cast()
 
     @upon(Prepare)
     def prepare(self, src: Pid) -> None:
-        """Phase 1.  If it is asked again, it says the same again."""
+        """Phase 1: vote, or repeat the earlier vote if asked again."""
         if self.state == "committed":
             self.send(Ack(), to=self.coordinator)
         else:
@@ -248,8 +253,10 @@ class Participant(commit.ResourceManager):
 
     @upon(Decision)
     def obey(self, src: Pid, outcome: Outcome) -> None:
-        """Phase 2.  If it has logged nothing, it has only read, and agrees with any outcome."""
-        if self.state == "working" and outcome == "commit":  # without its vote: nobody may say so
+        """Phase 2: apply and acknowledge the decision. A read-only participant, which has logged
+        nothing, agrees with either outcome.
+        """
+        if self.state == "working" and outcome == "commit":  # invalid: it has not voted
             return
         if self.state in ("working", "prepared"):
             self.carry_out(outcome)
@@ -259,7 +266,7 @@ class Participant(commit.ResourceManager):
 
     @upon(DecisionTimeout)
     def inquire(self) -> None:
-        """Prepared, it is uncertain, and can only ask."""
+        """Ask for the outcome: a prepared participant may not decide on its own."""
         if self.state == "prepared":
             others = set(self.participants) - {self.pid} if self.cooperative else set()
             self.send(Inquire(), to={self.coordinator} | others)
@@ -267,8 +274,9 @@ class Participant(commit.ResourceManager):
 
     @upon(Inquire)
     def testify(self, src: Pid) -> None:
-        """Cooperative termination: a participant that has not voted yet aborts, so that it never
-        will.  It vouches only for a decision that is in its log."""
+        """Cooperative termination: answer a peer's inquiry, reporting only a logged decision. A
+        participant that has not voted aborts first, so that it can never vote "yes".
+        """
         if self.state == "working":
             self.carry_out("abort")
         if "COMMITTED" in self.log:
@@ -280,7 +288,7 @@ class Participant(commit.ResourceManager):
 
     @upon(Refuse)
     def refuse(self) -> None:
-        """It will vote "no"."""
+        """Make this participant vote "no"."""
         if self.state == "working":
             self.vote = "no"
 
@@ -296,7 +304,7 @@ class Participant(commit.ResourceManager):
 
     @upon(Heuristic)
     def overrule(self, outcome: Outcome) -> None:
-        """The operator frees the locks by hand, and hopes."""
+        """Apply an operator's heuristic decision, which frees the locks but may be wrong."""
         if self.state == "prepared":
             self.carry_out(outcome)
 
@@ -308,8 +316,9 @@ class Participant(commit.ResourceManager):
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """Prepared, it takes its locks again and asks.  With nothing in its log it has not voted
-        "yes", and now it votes to abort."""
+        """Redo a logged outcome. If prepared, reacquire the locks and ask for the outcome. An empty
+        log means that no "yes" was sent, so abort and vote "no".
+        """
         if "COMMITTED" in self.log:
             self.finish("commit")
         elif "ABORTED" in self.log:
@@ -323,7 +332,7 @@ class Participant(commit.ResourceManager):
             self.cast()
 
     def cast(self, first: bool = False) -> None:
-        """Vote.  Before anybody hears of it, it has validated and logged."""
+        """Validate and log, then send the vote."""
         if self.state == "working":
             self.validate()
         choice = BALLOT[self.state]
@@ -331,7 +340,7 @@ class Participant(commit.ResourceManager):
         self.send(Request() if first and choice == "yes" else Vote(choice), to=self.coordinator)
 
     def validate(self) -> None:
-        """Prepared means: able to commit and able to abort, whatever crashes from here on."""
+        """Prepare, if possible: become able to commit or abort despite any later crash."""
         if self.vote == "yes":
             self.log += ("PREPARED",)
             self.state = "prepared"
@@ -343,7 +352,7 @@ class Participant(commit.ResourceManager):
             self.state = "readonly"
 
     def may_prepare_unasked(self) -> bool:
-        """Not under presumed commit, where COLLECT must be on the coordinator's disk first."""
+        """Return whether an unsolicited vote is safe. Presumed commit must log COLLECT first."""
         return self.state == "working" and self.presume != "commit"
 
     def carry_out(self, outcome: Outcome) -> None:
@@ -351,7 +360,7 @@ class Participant(commit.ResourceManager):
         self.finish(outcome)
 
     def finish(self, outcome: Outcome) -> None:
-        """Its share is done or undone, and others may see that: the locks go to those that wait."""
+        """Complete the local commit or rollback, and pass the locks to waiting transactions."""
         self.state = ENDED[outcome]
         self.cancel_timer(DecisionTimeout())
         self.output(Decided(outcome))
@@ -370,8 +379,9 @@ class Participant(commit.ResourceManager):
 
 
 class Site(Coordinator, Participant):
-    """The coordinator on the node of a participant, with one log for both.  What they tell each
-    other stays on the node, and it is the coordinator that answers inquiries."""
+    """A coordinator colocated with a participant, sharing one log. Messages between the two stay on
+    the node, and the coordinator answers inquiries.
+    """
 
     def recover(self) -> None:
         Coordinator.recover(self)
@@ -387,7 +397,7 @@ def setup(
     cooperative: bool = False,
     colocated: bool = False,
 ) -> Nodes:
-    """c and p1, p2, ...; colocated: the coordinator is on the node of p1."""
+    """Coordinator c and participants p1, p2, ...; if colocated, the coordinator runs on p1."""
     if participants < 1:
         raise ValueError("a transaction needs a participant")
     p = pids("p", participants)
@@ -415,9 +425,9 @@ in_doubt = commit.in_doubt
 half_told = commit.half_told
 
 
-@always("AC.S6", sees=[commit.decisions])
+@always("AC.S6", sees=[commit.decisions], label="Commit point")
 def commit_point(system: System) -> Verdict:
-    """Before anybody commits, the coordinator has logged COMMIT."""
+    """No site commits before the coordinator has logged COMMIT."""
     logged = any("COMMIT" in c.log for c in system.all(Coordinator))
     commits = [p for p, d in system.seen(commit.decisions) if d.outcome == "commit"]
     if commits and not logged:
@@ -430,7 +440,7 @@ decided = commit.decided
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each site with the last record of its log, its locks, and whom it waits for."""
+    """Each site's last log record, its locks, and the sites it waits for."""
     participants, [c] = system.all(Participant), system.all(Coordinator)
     disks = {p.pid: "".join(p.log[-1:]) for p in participants} | {c.pid: "".join(c.log[-1:])}
     waits = {p.pid: {c.pid} if p.state == "prepared" else set() for p in participants}

@@ -1,4 +1,4 @@
-"""Two-phase commit gone wrong: each class is one mistake, and breaks one promise."""
+"""Known bugs of two-phase commit: each class makes one mistake and breaks one guarantee."""
 
 from typing import Literal
 
@@ -11,8 +11,9 @@ from protocols.commit.two_phase_commit import Participant, Status, Vote, VoteTim
 
 @breaks("AC.S1", "AC.S5", search="--set participants=2 --timers 0 --crashes 1")
 class VoteBeforeLog(Participant):
-    """It votes "yes" before PREPARED is on its disk: after a crash in between it knows nothing of
-    its vote, and aborts what the others commit."""
+    """The participant votes "yes" before PREPARED is on disk. After a crash in between, it has no
+    record of its vote, and aborts while the others commit.
+    """
 
     def cast(self, first: bool = False) -> None:
         if self.state != "working" or self.vote != "yes":
@@ -24,8 +25,9 @@ class VoteBeforeLog(Participant):
 
 @breaks("AC.S1", "AC.S5", search="--set participants=2 --set cooperative=true --timers 1")
 class CoopGuess(Participant):
-    """It is uncertain, and so are all that it can reach; from this it concludes that nobody has
-    committed."""
+    """An uncertain participant that reaches only uncertain peers concludes that no site has
+    committed, and aborts.
+    """
 
     @upon(Status)
     def guess(self, src: Pid, state: Literal["uncertain"]) -> None:
@@ -35,7 +37,7 @@ class CoopGuess(Participant):
 
 @breaks("AC.S1", "AC.S5", search="--set participants=2 --timers 0 --crashes 1")
 class TimeoutAborts(Participant):
-    """Prepared, it takes a timeout for an abort."""
+    """A prepared participant aborts on a timeout."""
 
     @upon(DecisionTimeout)
     def inquire(self) -> None:
@@ -48,7 +50,7 @@ class TimeoutAborts(Participant):
     search="--set participants=2 --ask 'c Begin' --ask 'p1 Lock tx=T2' --timers 0 --crashes 1",
 )
 class LostLocks(Participant):
-    """After a crash it is still prepared, but has lost its locks."""
+    """A prepared participant does not reacquire its locks after a crash."""
 
     def recover(self) -> None:
         super().recover()
@@ -62,8 +64,9 @@ class LostLocks(Participant):
     "--crashes 1",
 )
 class EagerPrepare(Participant):
-    """Under presumed commit it prepares without being asked: there is no record of that on the
-    coordinator's disk, and what is not there counts as committed."""
+    """Under presumed commit, the participant prepares without being asked. The coordinator has no
+    record of the transaction, and so presumes that it committed.
+    """
 
     def may_prepare_unasked(self) -> bool:
         return self.state == "working"
@@ -75,8 +78,9 @@ class EagerPrepare(Participant):
     "--ask 'p2 ReadOnly' --crashes 1",
 )
 class ReaderTestifies(Participant):
-    """If its log is empty, it tells the others that the transaction is aborted.  But it may have
-    voted "readonly", which leaves nothing in the log either."""
+    """A participant with an empty log tells its peers that the transaction aborted. But it may have
+    voted "readonly", which also leaves the log empty.
+    """
 
     @upon(Inquire)
     def testify(self, src: Pid) -> None:
@@ -88,7 +92,7 @@ class ReaderTestifies(Participant):
 
 @breaks("AC.S1", "AC.S6", search="--set participants=2 --timers 0 --crashes 1")
 class TellBeforeLog(Coordinator):
-    """It tells of the commit before COMMIT is on its disk."""
+    """The coordinator announces the commit before COMMIT is on disk."""
 
     def decide(self, outcome: Outcome) -> None:
         self.send(Decision(outcome), to=self.concerned())
@@ -97,8 +101,7 @@ class TellBeforeLog(Coordinator):
 
 @breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
 class HastyAnswer(Coordinator):
-    """If it is asked while it is still collecting votes, it answers "abort", and goes on
-    collecting."""
+    """The coordinator answers an inquiry with "abort" while it keeps collecting votes."""
 
     @upon(Inquire)
     def answer(self, src: Pid) -> None:
@@ -110,7 +113,7 @@ class HastyAnswer(Coordinator):
 
 @breaks("AC.S3", search="--set participants=2 --timers 0 --duplicates 1")
 class CountsTwice(Coordinator):
-    """It counts votes, not voters: a vote that arrives twice counts twice."""
+    """The coordinator counts votes instead of voters, so a duplicate vote counts twice."""
 
     count: int = 0
 
@@ -126,7 +129,9 @@ class CountsTwice(Coordinator):
 
 @breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
 class ForgetsEarly(Coordinator):
-    """It forgets a commit at the first acknowledgement; who asks after that is told "abort"."""
+    """The coordinator forgets a commit after the first ack, and answers later inquiries with
+    "abort".
+    """
 
     @upon(Ack)
     def acknowledge(self, src: Pid) -> None:
@@ -137,8 +142,9 @@ class ForgetsEarly(Coordinator):
 
 @breaks("AC.S1", search="--set participants=2 --timers 0 --crashes 1")
 class BeginsAgain(Coordinator):
-    """It takes a transaction that it has forgotten for a new one: old votes count again, though it
-    has told some of the voters to abort."""
+    """The coordinator treats a forgotten transaction as a new one. Old votes count again, although
+    it has told some of the voters to abort.
+    """
 
     def recover(self) -> None:
         super().recover()
@@ -152,8 +158,9 @@ class BeginsAgain(Coordinator):
 
 @breaks("AC.S1", "AC.S3", search="--set participants=2 --set presume=commit --crashes 1")
 class CollectsUnlogged(Coordinator):
-    """Presumed commit without COLLECT on its disk: after a crash in phase 1 it remembers nothing,
-    and presumes a commit."""
+    """Presumed commit without logging COLLECT. After a crash in phase 1, the coordinator has no
+    record and presumes a commit.
+    """
 
     def open(self) -> None:
         if self.phase == "idle":
@@ -163,8 +170,9 @@ class CollectsUnlogged(Coordinator):
 
 @breaks("AC.S1", search="--set participants=2 --timers 0")
 class TwoFaced(Coordinator):
-    """A liar: it tells the first participant to commit, and the others to abort.  All of it
-    is said in its own name, so no signature gives it away."""
+    """An equivocating coordinator tells the first participant to commit and the others to abort. It
+    sends every message in its own name, so signatures do not expose it.
+    """
 
     def announce(self, outcome: Outcome) -> None:
         first, *others = self.participants

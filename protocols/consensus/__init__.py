@@ -1,6 +1,6 @@
-"""Consensus: all decide one value, whoever crashes and however slow messages are.
+"""Consensus: agreement on one value despite crashes and arbitrary message delays.
 
-First paxos, then the two halves of its idea: synod_ofcons is safe, and omega_consensus gets it to
-decide. ofcons_registers does it in shared memory, and leader_consensus with any election.
-universal_construction builds any shared object from consensus.
+Start with paxos, then study its two halves: synod_ofcons provides safety, and omega_consensus adds
+liveness. ofcons_registers solves the problem in shared memory, and leader_consensus on top of any
+leader election. universal_construction builds any shared object from consensus.
 """

@@ -1,15 +1,15 @@
-"""Consensus by a leader: whoever can elect one can agree on anything, while it stays up.
+"""Consensus from leader election: an elected leader decides for all processes.
 
-Promise  No two processes decide differently, and only what somebody proposed is decided.  All
-         decide, if somebody is elected and stays up.
-How      Elect a leader, and tell it what you want.  It decides the first value that it knows of.
-Beside   It also works the other way round: see *Leader by consensus*.
-Leader   Everything hangs on it.  If it crashes as it tells its decision, some know it and others
-         wait for ever, for another leader might decide something else.  Paxos can change its
-         leaders: nothing is decided before a majority has accepted it, and a new leader first asks
-         a majority what it has accepted.
-Model    That of the election below: a ring without crashes, unless you put another one there.
-Cost     That of the election, and up to 2(n-1) messages and 2 delays.
+Promise  No two processes decide differently, and only a proposed value is decided. All processes
+         decide if a leader is elected and stays up.
+How      Elect a leader and send it your proposal. The leader decides the first value it has.
+Beside   The reduction also works in the other direction: see *Leader by consensus*.
+Leader   The leader is a single point of failure. If it crashes while broadcasting its decision,
+         some processes decide and the rest block forever, because a second leader might decide
+         differently. Paxos can replace its leader: a value is decided only after a majority has
+         accepted it, and a new leader first asks a majority what it has accepted.
+Model    That of the underlying election: by default, a ring without crashes.
+Cost     That of the election, plus up to 2(n-1) messages and 2 delays.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
@@ -47,13 +47,13 @@ class Process(Role):
 
     @upon(Suggest)
     def hear(self, src: Pid, value: Value) -> None:
-        """A leader that wants nothing itself decides what it hears first."""
+        """Adopt the first suggestion received, if the leader has no proposal of its own."""
         if self.value is None:
             self.value = value
         self.act()
 
     def act(self) -> None:
-        """The leader decides, and the others tell it what they want."""
+        """Broadcast the decision if this process leads; otherwise send the leader a suggestion."""
         if self.value is None or self.leader is None or self.decision is not None:
             return
         if self.leader == self.pid:
@@ -79,17 +79,17 @@ class Process(Role):
 
 
 def setup(n: int = 3, election: Layers = Layers("coordination/ring_lcr")) -> Nodes:
-    """Processes p1.. over an election."""
+    """Processes p1.., each on top of a leader election."""
     return [Process(pid, tuple(election), election[pid]) for pid in election]
 
 
 def model(nodes: Nodes) -> Model:
-    """Nobody crashes."""
+    """No process crashes."""
     return Model(links=("duplicating", "reordering"), recovery=False)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """p1 wants A, p2 wants B."""
+    """p1 proposes A and p2 proposes B."""
     return [(node.pid, Propose(value)) for node, value in zip(nodes, "AB", strict=False)]
 
 
@@ -102,7 +102,7 @@ proposed_and_decided = consensus.proposed_and_decided
 
 @showpiece(sees=[consensus.decisions], crashes=1, leaves=["crash bound"])
 def secret(system: System) -> Verdict:
-    """The leader has decided and crashed, and nobody else knows what."""
+    """The leader has decided and crashed, and no other process knows the decision."""
     told = {pid for pid, _ in system.seen(consensus.decisions)}
     up = {process.pid for process in system.up(Process)}
     return len(told) == 1 and not told & up

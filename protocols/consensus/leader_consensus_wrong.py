@@ -1,4 +1,4 @@
-"""Consensus by a leader gone wrong."""
+"""Known bugs of consensus from leader election."""
 
 from playground.protocol import breaks
 from playground.protocol.consensus import Decided
@@ -7,7 +7,7 @@ from protocols.consensus.leader_consensus import Process
 
 @breaks("agreement")
 class SureOfItself(Process):
-    """It takes what it suggests for decided.  The leader may know of something else."""
+    """A process decides its own suggestion, although the leader may decide another value."""
 
     def act(self) -> None:
         super().act()

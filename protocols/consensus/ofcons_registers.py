@@ -1,22 +1,24 @@
-"""Consensus in shared memory: the two phases of Paxos, as reads and writes of registers.
+"""Obstruction-free consensus in shared memory: the two phases of Paxos on registers.
 
-Promise  Obstruction-free consensus: whoever proposes gets a decision, or "aborted", after a few
-         steps of its own, even if all others have crashed.  Nobody decides differently, and only
-         what was proposed.  Whoever proposes alone for long enough decides.
-Price    Two that propose again and again may abort each other for ever.  No deterministic algorithm
-         on registers can exclude that, if a process may crash (FLP, for shared memory).  So nor can
-         one on channels, for registers can do for channels: see *register_channel*.
-How      Each process has a register that it alone writes, and all read.  It first enters a new
-         ballot there.  If nobody has entered a higher one, it imposes a value: that of the highest
-         ballot in which any was imposed, or else its own.  If still nobody has entered a higher
-         ballot, that value is decided.
-Why      Write first, and then read: of two processes at least one sees the other.  So if a ballot
-         decides, every higher one is entered after its value was imposed, and finds it.
-Cost     2 writes, and 2(n-1) reads, as a process knows its own register.
-Model    Asynchronous; any number of processes crash, for good: it takes no majority.  With
-         `memory=registers/abd_regular` the registers are simulated by messages, and the majority is
-         back.  Regular registers are enough.  Safe ones are not: a read that overlaps a write may
-         miss a ballot, so `kind=safe` gives up agreement.
+Promise  Every proposal returns a decision or "aborted" after a bounded number of the proposer's own
+         steps, even if all other processes have crashed. No two processes decide differently, and
+         only a proposed value is decided. A process that proposes alone for long enough decides.
+Price    Two processes that keep proposing may abort each other forever (livelock). No deterministic
+         algorithm on registers can prevent this if a process may crash (FLP for shared memory). The
+         same then holds for message passing, because registers can implement channels: see
+         *register_channel*.
+How      Each process has a single-writer, multi-reader register. It first enters a new ballot
+         there. If no process has entered a higher ballot, it imposes a value: the one imposed in
+         the highest ballot so far, or its own if there is none. If there is still no higher ballot
+         after that, the value is decided.
+Why      Each process writes before it reads, so of any two processes at least one sees the other.
+         If a ballot decides, every higher ballot is entered after its value was imposed, and
+         therefore finds that value.
+Cost     2 writes and 2(n-1) reads; a process need not read its own register.
+Model    Asynchronous. Any number of processes may crash permanently: no majority is needed. With
+         `memory=registers/abd_regular` the registers are emulated by message passing, which needs a
+         majority again. Regular registers suffice. Safe registers do not: a read that overlaps a
+         write may miss a ballot, so `kind=safe` gives up agreement.
 Source   Gafni and Lamport, "Disk Paxos" (2003); Guerraoui and Raynal, "The alpha of indulgent
          consensus" (2007); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
@@ -39,7 +41,7 @@ Ballot = Annotated[int, ranked]
 Phase = Literal["idle", "entering", "reading", "imposing", "checking"]
 Kind = Literal["atomic", "regular", "safe"]
 
-LINKS: tuple[Link, ...] = ("lossy", "duplicating", "reordering")  # if there are any at all
+LINKS: tuple[Link, ...] = ("lossy", "duplicating", "reordering")  # if registers use links
 
 
 # fmt: off
@@ -58,14 +60,14 @@ class Process(Role):
     all: tuple[Pid, ...]
     registers: Map[Pid, Role] = layers(register_of)
     ballot: Ballot = 0
-    own: Entry = NOTHING  # what its register holds, or soon will
+    own: Entry = NOTHING  # the last entry it wrote or is writing
     proposal: Value | None = None
     phase: Phase = "idle"
     seen: Map[Pid, Entry] = Map()
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Enter a new ballot: i, i+n, i+2n, ...  If one is under way, go on with it."""
+        """Enter the next ballot (i, i+n, i+2n, ...), unless one is already in progress."""
         if self.phase == "idle":
             self.ballot += len(self.all) if self.ballot else self.i
             self.proposal, self.phase = value, "entering"
@@ -91,7 +93,7 @@ class Process(Role):
         self.judge()
 
     def judge(self) -> None:
-        """All registers are read: give up if somebody has entered a higher ballot."""
+        """Once all registers are read, abort on a higher ballot; otherwise impose or decide."""
         if len(self.seen) < len(self.all):
             return
         if max(entry.entered for entry in self.seen.values()) > self.ballot:
@@ -104,12 +106,12 @@ class Process(Role):
             self.output(Decided(self.own.value))
 
     def suitable_value(self) -> Value | None:
-        """What was imposed last may be decided already."""
+        """Return the value of the highest imposed ballot, which may be decided, or the proposal."""
         last = max(self.seen.values(), key=lambda entry: entry.imposed)
         return last.value if last.imposed else self.proposal
 
     def impose(self, value: Value | None) -> None:
-        """Ballot and value in one write, or others may see one without the other."""
+        """Write the ballot and the value atomically, so that no reader sees only one of them."""
         self.phase = "imposing"
         self.write(Entry(self.ballot, self.ballot, value))
 
@@ -144,7 +146,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may crash, as far as the registers allow that."""
+    """Any number of processes may crash, within the limits of the register implementation."""
     kinds = {getattr(node.cell, "kind", None) for node in nodes if isinstance(node, Host)}
     gives_up = ("agreement", "irrevocable") if "safe" in kinds else ()
     return Model(links=LINKS, crashes=len(nodes), recovery=False, gives_up=gives_up)
@@ -161,21 +163,21 @@ irrevocable = consensus.irrevocable
 decisions = outputs(Decided)
 
 
-@eventually("OF.L1", lasting=False)
+@eventually("OF.L1", lasting=False, label="Every proposal returns")
 def returned(system: System) -> Verdict:
-    """Every process that is up has an answer: a decision, or that it was too late."""
+    """Every running process has returned from its proposal, with a decision or an abort."""
     return all(process.phase == "idle" for process in system.up(Process))
 
 
-@eventually("OF.L2", sees=[decisions])
+@eventually("OF.L2", sees=[decisions], label="Obstruction-free termination")
 def decided(system: System) -> Verdict:
-    """Something is decided.  That is promised only to who proposes alone for long enough."""
+    """A value is decided. This is guaranteed only if a process proposes alone long enough."""
     return bool(system.seen(decisions))
 
 
 @picture(sees=[decisions])
 def memory(system: System) -> Table:
-    """What the register of each process holds, or soon will; and what was decided."""
+    """Each process's register, including a write in progress, and its decision."""
     decided = {pid: told.value for pid, told in system.seen(decisions)}
     rows = [[p.pid, *p.own, Cell(decided.get(p.pid), "good")] for p in system.all(Process)]
     return Table(["register of", "entered", "imposed", "value", "decided"], rows)
@@ -183,5 +185,5 @@ def memory(system: System) -> Table:
 
 @showpiece(("p1", Propose("A")), ("p2", Propose("B")))
 def duel(system: System) -> Verdict:
-    """Two processes have entered a ballot, and both still hope for theirs."""
+    """Two processes have each entered a ballot, and neither has aborted yet."""
     return sum(process.phase in ("reading", "imposing") for process in system.up(Process)) > 1

@@ -1,4 +1,4 @@
-"""Consensus in shared memory gone wrong."""
+"""Known bugs of consensus in shared memory."""
 
 from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.consensus import Value
@@ -11,8 +11,9 @@ TWO = "--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0"
 
 @breaks("agreement", search=TWO)
 class ReadsFirst(Process):
-    """It looks whether somebody has entered a higher ballot before it imposes a value, and not
-    after: two processes may each come just too early to see the other."""
+    """A process checks for a higher ballot before it imposes a value, but not afterwards. Two
+    processes may each read just too early to see the other.
+    """
 
     @upon(Written, of="registers")
     def look(self, owner: Pid, value: Held) -> None:
@@ -24,7 +25,7 @@ class ReadsFirst(Process):
 
 @breaks("agreement", search=TWO)
 class OwnValue(Process):
-    """It imposes its own value, whatever may be decided already."""
+    """A process imposes its own value, even if another value may already be decided."""
 
     def suitable_value(self) -> Value | None:
         return self.proposal
@@ -32,8 +33,9 @@ class OwnValue(Process):
 
 @breaks("agreement", search="consensus/reg_bit_split --until 3 --timers 0")
 class TwoWrites(Process):
-    """It writes the new ballot first, and then its value: in between, its old value seems to be the
-    one that was imposed last."""
+    """A process writes the new ballot and its value separately. Between the two writes, its old
+    value appears to be the most recently imposed one.
+    """
 
     late: Value | None = None
 

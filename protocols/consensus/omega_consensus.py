@@ -1,23 +1,25 @@
-"""Consensus from Omega: the leader calls Synod, again and again, until a decision comes back.
+"""Consensus from Omega: the eventual leader retries Synod until it decides.
 
-Promise  Consensus, in two halves that know nothing of each other.  Synod sees to safety: only what
-         somebody proposed is decided, and no two processes decide differently, whatever Omega says.
-         Omega sees to progress: in the end one leader, which is up, calls alone, and whoever calls
+Promise  Consensus, from two independent parts. Synod provides safety: only a proposed value is
+         decided, and no two processes decide differently, whatever Omega outputs. Omega provides
+         liveness: eventually a single correct leader is the only caller, and a process that calls
          alone decides.
-Model    That of the two layers: Synod is asynchronous; Omega may need clocks, or you as the oracle.
-         For a decision links must lose nothing, a majority must stay up, and Omega must settle on a
-         process that is up and has a value: so let everybody propose.  Safety needs none of this.
-Why      FLP says that nobody can promise a decision, and Synod promises none: its processes may
-         abort each other for ever.  All that is missing is that one of them is left alone for long
-         enough, and that is what Omega promises.  So FLP does not go away: Omega can't be built
-         without some assumption on time, such as that delays are bounded in the end.
-How      `while not decided: if self = leader(): ofcons.propose(v)`.  Instead of looping all the
-         time, each process looks again when it is told a value, when Omega names a leader, and some
-         time after a call has come back with abort.  A call that is under way is never disturbed.
-Roles    p1.. pn, each a stack: this loop, over `omega` and `ofcons`.  `omega` is any detector that
-         elects a leader: detectors/scripted (you say who leads) or detectors/omega (heartbeats).
-Cost     Like Synod, (n-1)(n+5) messages, 4 delays until the leader knows and one more until all do,
-         and what Omega costs.  One more disk write for each value that is proposed.
+Model    That of the two layers. Synod is asynchronous; Omega needs either clocks or you as the
+         oracle. Termination needs lossless links, a majority that stays up, and an Omega that
+         stabilizes on a running process with a value, so let every process propose. Safety needs
+         none of this.
+Why      By FLP, no deterministic asynchronous protocol can guarantee a decision, and Synod does
+         not: its processes may abort each other forever. It only needs one process to run alone for
+         long enough, which Omega guarantees. FLP still holds: Omega cannot be implemented without a
+         timing assumption, such as eventually bounded delays (partial synchrony).
+How      `while not decided: if self = leader(): ofcons.propose(v)`. Instead of busy-waiting, a
+         process checks the condition when it is given a value, when Omega names a leader, and some
+         time after a call aborts. A call in progress is never interrupted.
+Roles    p1.. pn, each a stack: this loop on top of `omega` and `ofcons`. `omega` is any failure
+         detector that elects a leader: detectors/scripted (you choose the leader) or
+         detectors/omega (heartbeats).
+Cost     As for Synod, (n-1)(n+5) messages, 4 delays until the leader decides and one more until all
+         do, plus the cost of Omega. One extra disk write per proposed value.
 Source   The loop in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015);
          Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996).
 """
@@ -38,7 +40,7 @@ class Retry(Timer, label="retry"): pass
 
 
 class Process(Role):
-    """As long as it leads, it calls ofcons, one call at a time, until there is a decision."""
+    """A process that calls ofcons while it is the leader, one call at a time, until it decides."""
 
     backoff: Instant
     omega: Role = layer()
@@ -46,11 +48,11 @@ class Process(Role):
     mine: Value | None = stable(None)
     leader: Pid | None = None
     calling: bool = False
-    decided: Value | None = None  # after a crash ofcons knows it again
+    decided: Value | None = None  # ofcons reports it again after a crash
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Keep the value: Omega may elect us at any time, also after a crash."""
+        """Store the value on disk: Omega may elect this process at any time, even after a crash."""
         if self.decided is not None:
             self.output(Decided(self.decided))
             return
@@ -59,13 +61,13 @@ class Process(Role):
 
     @upon(Leader)
     def follow(self, who: Pid) -> None:
-        """Omega has changed its mind; if it is our turn now, begin."""
+        """Record Omega's new leader, and call ofcons if it is this process."""
         self.leader = who
         self.look()
 
     @upon(Retry)
     def look(self) -> None:
-        """Once round the loop: call ofcons if we lead and have something to say."""
+        """Run the loop once: call ofcons if this process is the leader and has a value."""
         over = self.calling or self.decided is not None
         if over or self.leader != self.pid or self.mine is None:
             return
@@ -75,14 +77,13 @@ class Process(Role):
 
     @upon(synod.Aborted)
     def aborted(self, ballot: synod.Ballot) -> None:
-        """The call has come back with abort.  Wait, and look again who leads."""
+        """Back off after an aborted call, then check again who the leader is."""
         self.calling = False
         self.set_timer(Retry(), after=self.backoff)
 
     @upon(Decided)
     def decide(self, value: Value) -> None:
-        """This call, or somebody else's, has come back with a decision.  It need not be our
-        value."""
+        """Decide the value that ofcons reports, which may come from another process's call."""
         self.calling = False
         self.cancel_timer(Retry())
         if self.decided is None:
@@ -104,32 +105,33 @@ def setup(
     idempotent_read: bool = False,
     jump: bool = False,
 ) -> Nodes:
-    """Processes p1 to pn over a detector and the hardened Synod.  `backoff` is how long a leader
-    waits after an abort, where there is time; the last three are Synod's own options."""
+    """Processes p1 to pn on top of a failure detector and the hardened Synod. `backoff` is how long
+    a leader waits after an abort in a timed model. The last three options belong to Synod.
+    """
     if backoff < 0:
         raise ValueError("backoff must not be negative")
     below = synod.setup(n, "hardened", skip_first_read, idempotent_read, jump)
     for ofcons in below:
         oracle = omega.get(ofcons.pid)
         if not isinstance(oracle, Detector) or "leader" not in oracle.variables():
-            raise ValueError(f"{omega.protocol} elects no leader of p1 to p{n}")
+            raise ValueError(f"{omega.protocol} does not elect a leader among p1 to p{n}")
     return [Process(ofcons.pid, backoff, omega[ofcons.pid], ofcons) for ofcons in below]
 
 
 def model(nodes: Nodes) -> Model:
-    """The lecture's model, but crashed nodes may recover.  What its layers assume comes on top."""
+    """The lecture's model plus crash recovery. The layers add their own assumptions."""
     return Model(links=("duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Everybody proposes, and if Omega has to be told whom to elect, it is p1."""
+    """Every process proposes. A scripted Omega is told to elect p1."""
     proposals: list[Ask] = [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
     told = [node.pid for node in nodes if any(Appoint in p.handlers for _, p in stack(node))]
     return proposals + [(pid, Appoint("p1")) for pid in told]
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say to the Synod below."""
+    """Return the messages that an external attacker may inject into the Synod layer."""
     return synod.forgeries([node.ofcons for node in nodes if isinstance(node, Process)])
 
 
@@ -148,33 +150,32 @@ decided = consensus.termination(Process)
     ("p1", Propose("v1")), ("p2", Propose("v2")), ("p1", Appoint("p1")), ("p2", Appoint("p2"))
 )
 def two_leaders(system: System) -> Verdict:
-    """Two processes both believe that they lead, and both call ofcons: Omega has not settled
-    yet."""
+    """Omega has not stabilized: two processes each act as the leader and call ofcons."""
     return sum(process.calling for process in system.up(Process)) > 1
 
 
-@between()
+@between(label="Only leaders propose")
 def leaders_call(before: System, after: System) -> Verdict:
-    """A process opens a ballot only if its own Omega says that it leads."""
+    """A process opens a ballot only if its local Omega names it as the leader."""
     leaders = {process.pid: process.leader for process in after.up(Process)}
     for pid in opened(before, after):
         if leaders[pid] != pid:
-            return Clash(f"{pid} opens a ballot and follows {leaders[pid]}")
+            return Clash(f"{pid} opens a ballot while it follows {leaders[pid]}")
     return True
 
 
-@between()
+@between(label="One call at a time")
 def one_call_at_a_time(before: System, after: System) -> Verdict:
-    """Nobody opens a ballot while its own last one is still under way."""
+    """No process opens a ballot while its previous ballot is in progress."""
     busy = {ofcons.pid: ofcons.ballot for ofcons in before.up(synod.Process) if is_open(ofcons)}
     for pid in opened(before, after):
         if pid in busy:
-            return Clash(f"{pid} opens a ballot, and its ballot {busy[pid]} has not returned")
+            return Clash(f"{pid} opens a ballot before its ballot {busy[pid]} has returned")
     return True
 
 
 def opened(before: System, after: System) -> list[Pid]:
-    """Those that opened a ballot in this step."""
+    """Return the processes that opened a ballot in this step."""
     old = {ofcons.pid: ofcons.ballot for ofcons in before.all(synod.Process)}
     return [o.pid for o in after.up(synod.Process) if is_open(o) and o.ballot > old[o.pid]]
 

@@ -1,4 +1,4 @@
-"""Consensus from Omega gone wrong: one line of the loop after the other, left out or misread."""
+"""Known bugs of consensus from Omega: each omits or misreads one line of the loop."""
 
 from collections.abc import Iterable
 
@@ -16,8 +16,9 @@ from protocols.consensus.omega_consensus import Process, Retry
     "--timers 1",
 )
 class NeverLooksAgain(Process):
-    """Once it has led, it goes on calling until it has decided, and no longer asks who leads: it
-    may duel for ever with those that lead after it."""
+    """A process that was once the leader keeps calling until it decides, without consulting Omega
+    again. It may duel forever with later leaders.
+    """
 
     @upon(Retry)
     def look(self) -> None:
@@ -37,8 +38,9 @@ class NeverLooksAgain(Process):
     "--ask 'p1 Appoint who=p2' --ask 'p1 Appoint who=p1' --timers 0",
 )
 class Impatient(Process):
-    """It calls whenever Omega names it, even if its last call has not returned: if Omega changes
-    its mind and back again, it aborts itself."""
+    """A process calls whenever Omega names it, even if its last call has not returned. If Omega
+    switches away and back, the process aborts its own ballot.
+    """
 
     @upon(Leader)
     def follow(self, who: Pid) -> None:
@@ -52,8 +54,9 @@ class Impatient(Process):
     "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --timers 0",
 )
 class SureOfItself(Process):
-    """The leader decides its own value at once, and only then tells the others: since there is one
-    leader, who could object?  But Omega promises one leader only in the end."""
+    """The leader decides its own value immediately and informs the others afterwards. This assumes
+    a unique leader, which Omega guarantees only eventually.
+    """
 
     @upon(Retry)
     def look(self) -> None:
@@ -69,7 +72,7 @@ class SureOfItself(Process):
     "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --timers 1",
 )
 class OwnValue(Process):
-    """It takes a successful call for the victory of its own value."""
+    """After a successful call, a process decides its own value instead of the returned one."""
 
     @upon(Decided)
     def decide(self, value: Value) -> None:
@@ -79,16 +82,16 @@ class OwnValue(Process):
 
 @breaks("decided", search="omega_forgotten_value --until 3")
 class ForgottenValue(Process):
-    """Its value is not on disk: a leader that comes back has nothing to propose."""
+    """The proposal is not stored on disk, so a recovered leader has nothing to propose."""
 
     mine: Value | None = None
 
 
 @breaks("decided", search="omega_no_relay --until 1")
 class NoRelay(synod.Process):
-    """A process that hears of the decision does not pass it on.  If the leader crashes while it
-    tells the others, some never hear of it, and the next leader may be one that knows and has
-    stopped."""
+    """A process does not relay the decision. If the leader crashes during its broadcast, some
+    processes never receive it, and the next leader may have decided and stopped already.
+    """
 
     def send(self, message: Message, to: Pid | Iterable[Pid]) -> None:
         if self.decided is None or not isinstance(message, synod.Decide):

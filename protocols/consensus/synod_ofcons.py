@@ -1,24 +1,24 @@
-"""Synod: consensus, for a process that is left to propose alone for long enough.
+"""Synod: obstruction-free consensus, the safety core of Paxos.
 
-Promise  Obstruction-free consensus: whoever proposes gets a decision, or "abort".
+Promise  Every proposal returns a decision or "abort".
          C1: only a proposed value is decided.
-         C2: no two processes decide differently, here also counting those that crash.
-         C3: every propose returns, and a process that proposes alone often enough decides.
-Price    Processes that propose at the same time may abort each other for ever; that is why FLP does
-         not rule this out.  It takes an oracle, Omega, to put an end to it.
-How      A ballot has two phases.  READ asks a majority to take no part in older ballots any more,
-         and GATHER reports what each has accepted so far.  IMPOSE then asks them to accept the
-         estimate of the highest ballot that was reported, or the proposer's own value if there is
-         none.  When a majority has accepted the IMPOSE of one ballot, its value is chosen, though
-         nobody may know it yet.
-Forms    "literal" is the code of the lecture.  It needs links that neither lose nor duplicate, and
-         processes that never come back.  "hardened" is safe without that: a ballot has a phase,
-         answers that do not belong to it are ignored, and what others may rely on is on disk.
-Cost     (n-1)(n+5) messages; 4 delays until the proposer knows, one more until all do.  With
-         skip_first_read (n-1)(n+3) messages, and 2 delays.
-Model    Asynchronous.  For C3 a majority must stay up, and links must lose nothing: a call that
-         waits for a lost message does not return.  Safety needs neither.
-Source   The pseudo-code in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
+         C2: no two processes decide differently; here this includes processes that crash.
+         C3: every proposal returns, and a process that proposes alone often enough decides.
+Price    Concurrent proposers may abort each other forever (livelock), which is why FLP does not
+         rule this protocol out. Ending the livelock takes a leader oracle, Omega.
+How      A ballot has two phases. READ asks a majority to reject older ballots, and GATHER reports
+         what each process has accepted so far. IMPOSE then asks them to accept the estimate with
+         the highest reported ballot, or the proposer's own value if there is none. Once a majority
+         has accepted one ballot's IMPOSE, its value is chosen, even if no process knows that yet.
+Forms    "literal" is the lecture's pseudocode. It needs links that neither lose nor duplicate
+         messages, and processes that never recover. "hardened" is safe without these assumptions:
+         each ballot tracks its phase, replies to other phases are ignored, and all state that other
+         processes rely on is on disk.
+Cost     (n-1)(n+5) messages; 4 delays until the proposer decides, and one more until all do. With
+         skip_first_read, (n-1)(n+3) messages and 2 delays.
+Model    Asynchronous. C3 needs a majority that stays up, and lossless links: a call that waits for
+         a lost message never returns. Safety needs neither.
+Source   The pseudocode in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
          Its phases are those of Lamport's Paxos (1998).
 """
 
@@ -53,7 +53,7 @@ class Aborted(Output):                 ballot: Ballot
 
 
 class Process(Role):
-    """Everybody proposes and accepts."""
+    """A process that is both a proposer and an acceptor."""
 
     i: int
     all: tuple[Pid, ...]
@@ -71,11 +71,11 @@ class Process(Role):
     acks: frozenset[Pid] = frozenset()
 
     def start(self) -> None:
-        """The own ballots are i, i+n, i+2n, ...; every propose takes the next one."""
+        """Set up this process's ballots i, i+n, i+2n, ...; each proposal takes the next one."""
         self.ballot = self.i - len(self.all)
 
     def recover(self) -> None:
-        """The crash may have come between storing the decision and reporting it."""
+        """Report a stored decision again: the crash may have come before it was reported."""
         if self.ballot == 0:  # forgotten, or not used yet
             self.start()
         if self.decided is not None:
@@ -84,8 +84,9 @@ class Process(Role):
 
     @upon(CatchUp)
     def catch_up(self) -> None:
-        """After a recovery, repeat the relay that the crash may have cut short, or ask for a
-        decision that was announced in the meantime."""
+        """After recovery, repeat a relay that the crash may have interrupted, or ask for a decision
+        that was announced in the meantime.
+        """
         message = Inquire() if self.decided is None else Decide(self.decided)
         self.send(message, to={*self.all} - {self.pid})
 
@@ -96,7 +97,7 @@ class Process(Role):
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """A new ballot.  An older one that is still under way is given up."""
+        """Start a new ballot, abandoning any ballot that is still in progress."""
         if self.decided is not None:
             self.output(Decided(self.decided))
             return
@@ -109,12 +110,12 @@ class Process(Role):
             self.send(Read(self.ballot), to=self.all)
 
     def may_skip(self) -> bool:
-        """Nothing can have been accepted before ballot 1, so p1 has nothing to read there."""
+        """Return whether READ can be skipped: nothing can have been accepted before ballot 1."""
         return self.skip_first_read and self.ballot == 1
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot) -> None:
-        """Promise to accept nothing of an older ballot, and tell what was accepted so far."""
+        """Promise to reject older ballots, and report the last accepted value."""
         again = self.idempotent_read and self.newest() == ballot
         if self.newest() >= ballot and not again:
             self.send(self.refusal(ballot), to=src)
@@ -130,7 +131,7 @@ class Process(Role):
 
     @upon(Abort)
     def abort(self, src: Pid, ballot: Ballot, seen: Ballot | None) -> None:
-        """Somebody has seen a newer ballot: give up.  With `jump` the next one will be newer."""
+        """Abort, because a process has seen a newer ballot. With `jump`, skip past that ballot."""
         if ballot != self.ballot or self.phase == "idle":
             return
         self.phase = "idle"
@@ -140,7 +141,7 @@ class Process(Role):
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, est_ballot: Ballot, est: Value | None) -> None:
-        """Every answer counts, even from a process that has accepted nothing so far."""
+        """Collect a reply, with or without an estimate, and impose once a majority has replied."""
         if ballot != self.ballot or self.phase != "reading":
             return
         self.states |= {src: (est, est_ballot)}
@@ -148,7 +149,7 @@ class Process(Role):
             self.impose()
 
     def impose(self) -> None:
-        """The estimate of the highest ballot may already be chosen, so it takes precedence."""
+        """Impose the highest-ballot estimate, which may already be chosen, or else the proposal."""
         est, est_ballot = max(self.states.values(), key=lambda s: s[1], default=(None, 0))
         value = est if est_ballot > 0 else self.proposal
         if value is not None:
@@ -166,7 +167,7 @@ class Process(Role):
 
     @upon(Ack)
     def ack(self, src: Pid, ballot: Ballot) -> None:
-        """The value is chosen when a majority has accepted it; now the proposer knows."""
+        """Broadcast the decision once a majority has acknowledged the value."""
         if ballot != self.ballot or self.phase != "imposing" or self.proposal is None:
             return
         self.acks |= {src}
@@ -175,7 +176,7 @@ class Process(Role):
 
     @upon(Decide)
     def decide(self, src: Pid, value: Value) -> None:
-        """Reliable broadcast: relayed once, so that all decide even if the first one crashes."""
+        """Decide and relay once (reliable broadcast), so all decide even if the sender crashes."""
         if self.decided is not None:
             return
         self.decided, self.phase = value, "idle"
@@ -200,9 +201,10 @@ class Process(Role):
     search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0 --duplicates any",
 )
 class Literal(Process):
-    """The lecture's code.  A ballot has no phase, so answers count whenever they come:
-    a GATHER that comes twice makes it impose twice.  Nothing is on disk.  (Only DECIDE is as in
-    the hardened form: to the letter it would be relayed for ever.)"""
+    """The lecture's pseudocode. Ballots have no phases, so replies count whenever they arrive, and
+    a duplicate GATHER makes the proposer impose twice. Nothing is on disk. Only DECIDE follows the
+    hardened form, because the literal one would be relayed forever.
+    """
 
     ballot: Ballot = 0
     read_ballot: Ballot = 0
@@ -212,14 +214,14 @@ class Literal(Process):
 
     @upon(Abort)
     def abort(self, src: Pid, ballot: Ballot, seen: Ballot | None) -> None:
-        """`return abort`, also when the ballot is over."""
+        """`return abort`, even if the ballot has already ended."""
         if ballot == self.ballot:
             self.phase = "idle"
             self.output(Aborted(ballot))
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, est_ballot: Ballot, est: Value | None) -> None:
-        """Impose as often as a majority of answers has come together."""
+        """Impose each time a majority of replies has accumulated."""
         if ballot == self.ballot:
             self.states |= {src: (est, est_ballot)}
             if len(self.states) >= majority(self.all):
@@ -227,7 +229,7 @@ class Literal(Process):
 
     @upon(Ack)
     def ack(self, src: Pid, ballot: Ballot) -> None:
-        """Nobody asks which of the values that were imposed is acknowledged."""
+        """Count an ACK without checking which of the imposed values it acknowledges."""
         if ballot == self.ballot and self.proposal is not None:
             self.acks |= {src}
             if len(self.acks) == majority(self.all):
@@ -250,14 +252,15 @@ def setup(
     idempotent_read: bool = False,
     jump: bool = False,
 ) -> Nodes:
-    """Processes p1 to pn, by the hardened or the literal code.  With skip_first_read p1 begins
-    with IMPOSE in ballot 1.  With idempotent_read a READ that comes twice is answered
-    twice, instead of aborting its own ballot; with jump ABORT tells the highest ballot seen, so
-    that the next propose goes beyond it: these two are not in the lecture."""
+    """Processes p1 to pn, running the hardened or the literal code. With skip_first_read, p1 starts
+    ballot 1 with IMPOSE. Two options are not in the lecture: with idempotent_read, a duplicate READ
+    is answered again instead of aborting its own ballot; with jump, ABORT reports the highest
+    ballot seen, so that the next proposal exceeds it.
+    """
     if n < 1:
         raise ValueError("at least one process is needed")
     if mode == "literal" and (idempotent_read or jump):
-        raise ValueError("the lecture's code knows neither idempotent_read nor jump")
+        raise ValueError("idempotent_read and jump need mode=hardened")
     kind = Literal if mode == "literal" else Process
     p = pids("p", n)
     options = (skip_first_read, idempotent_read, jump)
@@ -265,7 +268,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """The lecture's form needs reliable links; the other one tolerates a real network."""
+    """The literal form needs reliable links; the hardened form tolerates unreliable ones."""
     crashes = (len(nodes) - 1) // 2
     if any(isinstance(node, Literal) for node in nodes):
         return Model(links=(), crashes=crashes, recovery=False)
@@ -277,8 +280,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say in everybody's first ballot: that somebody has accepted its value;
-    that it is to be accepted; and that it is decided."""
+    """Return what an external attacker may forge in each process's first ballot: a GATHER, IMPOSE
+    or DECIDE that carries the attacker's value.
+    """
     strange, found = "z", list[tuple[Pid, Pid, Message]]()
     for p in nodes:
         for q in nodes:
@@ -299,18 +303,19 @@ irrevocable = consensus.irrevocable
 decided = consensus.termination(Process).unless("loss")  # nothing is retransmitted
 
 
-@always("C2", sees=[consensus.decisions])
+@always("C2", sees=[consensus.decisions], label="Non-uniform agreement")
 def correct_agreement(system: System) -> Verdict:
-    """No two processes that are up have decided differently.  This is the lecture's wording, which
-    leaves out those that decide and then crash."""
+    """No two running processes have decided differently. This is the lecture's definition, which
+    ignores processes that decide and then crash.
+    """
     up = {process.pid for process in system.up(Process)}
     decisions = system.seen(consensus.decisions)
     return at_most_one("decided", ((p, d.value) for p, d in decisions if p in up))
 
 
-@always("OF.S3", sees=[imposed])
+@always("OF.S3", sees=[imposed], label="One value per ballot")
 def one_value_per_ballot(system: System) -> Verdict:
-    """All IMPOSE of one ballot carry one value."""
+    """All IMPOSE messages of one ballot carry the same value."""
     values: dict[Ballot, Value] = {}
     for pid, m in sorted(system.seen(imposed), key=repr):
         if values.setdefault(m.ballot, m.value) != m.value:
@@ -318,7 +323,7 @@ def one_value_per_ballot(system: System) -> Verdict:
     return True
 
 
-@between("OF.S4")
+@between("OF.S4", label="Monotonic ballots")
 def ballots_never_fall(before: System, after: System) -> Verdict:
     """readballot and imposeballot never decrease, not even across a crash and a recovery."""
     old = {process.pid: process for process in before.all(Process)}
@@ -330,21 +335,21 @@ def ballots_never_fall(before: System, after: System) -> Verdict:
     return True
 
 
-@always("OF.S5", sees=[imposed, accepted])
+@always("OF.S5", sees=[imposed, accepted], label="A chosen value persists")
 def chosen_stays(system: System) -> Verdict:
     """When a majority has accepted one ballot's value, all later ballots impose that value."""
     said = {(m.ballot, m.value) for _, m in system.seen(imposed)}
-    said |= {vote for _, vote in system.seen(accepted)}  # what was forged counts, too
+    said |= {vote for _, vote in system.seen(accepted)}  # includes forged values
     for ballot, value in _chosen(system):
         for later, other in sorted(said):
             if later > ballot and other != value:
-                return Clash(f"{value} was chosen in ballot {ballot}, {other} goes on in {later}")
+                return Clash(f"{value} was chosen in ballot {ballot}, but {later} imposes {other}")
     return True
 
 
 @picture(sees=[gathered, aborted, imposed, accepted])
 def ballots(system: System) -> Table:
-    """Each ballot, the value that it imposes, and what the processes made of it."""
+    """Each ballot, the value that it imposes, and each process's response."""
     read = [(m.ballot, pid) for pid, m in system.seen(gathered)]
     answers: dict[tuple[Ballot, Pid], object] = dict.fromkeys(read, "read")
     answers |= {(m.ballot, pid): Cell("aborted", "bad") for pid, m in system.seen(aborted)}
@@ -355,32 +360,30 @@ def ballots(system: System) -> Table:
 
 @showpiece(("p1", Propose("v1")), ("p2", Propose("v2")))
 def duel(system: System) -> Verdict:
-    """Two processes impose at once: each has read a majority, but for one of them it was in
-    vain."""
+    """Dueling proposers: both have read a majority and are imposing, but one is preempted."""
     return sum(process.phase == "imposing" for process in system.up(Process)) > 1
 
 
 @showpiece(("p1", Propose("v1")), ("p2", Propose("v2")))
 def split_votes(system: System) -> Verdict:
-    """Processes have accepted different values; the next one that reads has to take the right
-    one."""
+    """Processes have accepted different values; the next proposer must adopt the right one."""
     return len({p.estimate for p in system.up(Process) if p.estimate is not None}) > 1
 
 
-@eventually(sees=[accepted])
+@eventually(sees=[accepted], label="A value is chosen")
 def chosen(system: System) -> Verdict:
-    """The point of no return: a majority has accepted the value of one ballot."""
+    """A majority has accepted the value of one ballot, so no other value can be decided."""
     return bool(_chosen(system))
 
 
-@eventually("C3", lasting=False)
+@eventually("C3", lasting=False, label="Every proposal returns")
 def returns(system: System) -> Verdict:
-    """Every propose has returned: each running process has decided or has no open ballot."""
+    """Every running process has decided or has no ballot in progress."""
     return all(p.phase == "idle" or p.decided is not None for p in system.up(Process))
 
 
 def _chosen(system: System) -> list[tuple[Ballot, Value]]:
-    """The ballots, with their values, that a majority has accepted."""
+    """Return the ballots that a majority has accepted, with their values."""
     needed = majority(system.all(Process)[0].all)
     votes = Counter(vote for _, vote in system.seen(accepted))
     return sorted(vote for vote, count in votes.items() if count >= needed)

@@ -1,4 +1,4 @@
-"""Synod gone wrong: why the lecture's remarks and the order of the disk writes matter."""
+"""Known bugs of Synod: why the lecture's side conditions and the disk writes matter."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.consensus import Decided, Value
@@ -10,7 +10,7 @@ __all__ = ["DecideOnAccept", "ForgottenBallot", "IdsFromZero", "Literal", "SkipA
 
 @breaks("OF.S2", "OF.S5", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
 class SkipAll(Process):
-    """Everybody skips READ in its first ballot, but only ballot 1 has nothing before it."""
+    """Every process skips READ in its first ballot, which is safe only for ballot 1."""
 
     def may_skip(self) -> bool:
         return self.ballot == self.i
@@ -23,7 +23,7 @@ class SkipAll(Process):
     "--timers 0",
 )
 class IdsFromZero(Process):
-    """Processes are numbered from 0: a value imposed in ballot 0 looks like none."""
+    """Processes are numbered from 0, so a value imposed in ballot 0 looks like no value."""
 
     def start(self) -> None:
         self.ballot = self.i - 1 - len(self.all)
@@ -39,16 +39,18 @@ class IdsFromZero(Process):
     "--timers 0 --crashes 1",
 )
 class ForgottenBallot(Process):
-    """A process does not keep its own ballot on disk: after a crash it uses the same number for
-    another value."""
+    """A process does not store its ballot on disk. After a crash it reuses the number for another
+    value.
+    """
 
     ballot: Ballot = 0
 
 
 @breaks("OF.S2", search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0")
 class DecideOnAccept(Process):
-    """It decides as soon as it accepts, though perhaps nobody else has: if it crashes, the others
-    are free to choose another value."""
+    """A process decides as soon as it accepts, although it may be the only one that has. If it
+    crashes, the others may choose another value.
+    """
 
     @upon(Impose)
     def accept(self, src: Pid, ballot: Ballot, value: Value) -> None:
