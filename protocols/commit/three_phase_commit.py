@@ -245,7 +245,7 @@ class Participant(Voter):
 
     @upon(Tick)
     def time_out(self) -> None:
-        """On a tick, abort if this site has not voted; otherwise advance the termination protocol."""
+        """On a tick, abort if this site has not voted; otherwise continue termination."""
         if self.away:
             self.send(Inquire(), to=self.others())
         elif self.state == "q":

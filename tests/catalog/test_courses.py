@@ -25,7 +25,7 @@ def test_all_parts_of_the_courses_are_there_and_their_pages_short() -> None:
 
 def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> None:
     following = after(find("px_duel"), None)
-    assert following is not None and following.title == "One leader at last"
+    assert following is not None and following.title == "Paxos: backoff ends the duel"
     neighbour = after(find("px_forge_3"), None)  # which is in no course
     assert neighbour is not None and neighbour.part.play == "consensus/px_forge_3_mac"
     assert after(Path("mine.toml"), None) is None

@@ -95,7 +95,7 @@ def test_a_protocol_without_a_script_is_told_by_its_workload(cli: Cli) -> None:
 
 def test_one_scenario_follows_the_other(cli: Cli) -> None:
     out = cli("play", "px_happy", "px_duel").out
-    assert out.index("One round is enough") < out.index("\n\nDueling leaders")
+    assert out.index("Paxos: the normal case") < out.index("\n\nDueling leaders")
 
 
 WRONG = """

@@ -43,13 +43,13 @@ def test_a_dumb_terminal_gets_plain_text(name: str | None) -> None:
     seen = terminal("px_happy", before=unnamed, TERM=name or "")
     notice, _, text = seen.partition("\r\n")
     assert notice == "playground: this terminal can only print, so this is the run as plain text."
-    assert text.startswith("One round is enough. A scenario of consensus/paxos.\r\n")
+    assert text.startswith("Paxos: the normal case. A scenario of consensus/paxos.\r\n")
     assert "\x1b" not in seen
 
 
 def test_whoever_sends_away_what_the_screen_is_drawn_on_gets_plain_text() -> None:
     seen = terminal("px_happy", "2>/dev/null", before=["exec"])
-    assert seen.startswith("\x1b[1mOne round is enough.")
+    assert seen.startswith("\x1b[1mPaxos: the normal case.")
 
 
 def test_long_work_shows_a_progress_bar() -> None:

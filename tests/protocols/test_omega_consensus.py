@@ -361,8 +361,8 @@ def test_a_stack_assumes_all_that_its_layers_assume() -> None:
 @pytest.mark.parametrize(
     ("omega", "why"),
     [
-        ("detectors/heartbeat", "detectors/heartbeat elects no leader of p1 to p3"),
-        ("consensus/synod_ofcons", "consensus/synod_ofcons elects no leader of p1 to p3"),
+        ("detectors/heartbeat", "detectors/heartbeat does not elect a leader among p1 to p3"),
+        ("consensus/synod_ofcons", "consensus/synod_ofcons does not elect a leader among p1 to p3"),
         ("detectors/omeg", "did you mean detectors/omega"),
     ],
 )

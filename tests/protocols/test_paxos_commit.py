@@ -103,7 +103,7 @@ def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     ("setup", "why"),
     [
         ({"participants": 0}, "needs a participant"),
-        ({"F": -1}, "less than 0"),
+        ({"F": -1}, "must not be negative"),
         ({"participants": 2, "colocated": "full"}, "can't hold 3 acceptors"),
     ],
 )

@@ -446,7 +446,7 @@ def test_the_lecture_assumes_perfect_links_and_no_return_the_hardened_form_neith
 def test_the_literal_form_knows_no_options_that_are_not_in_the_lecture(
     options: dict[str, bool],
 ) -> None:
-    with pytest.raises(ValueError, match="the lecture's code knows neither"):
+    with pytest.raises(ValueError, match="need mode=hardened"):
         setup(3, "literal", **options)
 
 

@@ -27,7 +27,7 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
     path = Path("short.toml")
     path.write_text(COURSE)
     async with starting(contents(path), (90, 30)) as d:
-        assert "One leader at last" in d.text() and "6 minutes" in d.text()
+        assert "Paxos: backoff ends the duel" in d.text() and "6 minutes" in d.text()
         await d.press("space")
         assert "Read this." in d.text() and d.where == "Page"
         await d.press("space")

@@ -85,10 +85,10 @@ async def test_a_question_is_large_also_above_choices_too_long_for_that() -> Non
         await d.press("L", "tab")
         while not lecture(d).story.open:
             await d.press("space")
-        assert written_large(d, "From which moment", MEDIUM)
+        assert written_large(d, "After which event", MEDIUM)
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number), *_] = narration.places()
-        assert "when p1 has sent its commands" in d.text() and below[0] == rows[-1] + 1
+        assert "when p1 has sent its Accepts" in d.text() and below[0] == rows[-1] + 1
         await d.pilot.click(narration, offset=(columns[len(columns) // 2], below[0]))
         assert lecture(d).story.votes == {number: 1}
 
@@ -183,8 +183,8 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
 async def test_of_a_narration_too_long_for_large_letters_the_beginning_has_them() -> None:
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
-        assert written_large(d, "p1 wants to lead, with the value A.", MEDIUM)
-        assert "They are still on their way." in " ".join(d.text().split())
+        assert written_large(d, "p1 wants to propose A.", MEDIUM)
+        assert "They are still in flight." in " ".join(d.text().split())
 
 
 @on_screen
@@ -275,7 +275,7 @@ async def test_what_is_told_is_copied_and_a_click_goes_forward() -> None:
         await d.pilot.pause()
         assert d.step > 0
         await d.press("Y")
-        assert d.app.clipboard.startswith("p1 wants to lead, with the value A.")
+        assert d.app.clipboard.startswith("p1 wants to propose A.")
         await d.pilot.click(Narration, button=3)
         await d.pilot.pause()
         assert d.step == 0

@@ -23,7 +23,7 @@ async def test_typing_filters_and_enter_opens() -> None:
         assert d.where == "Menu"
         await d.type("/dueling")
         assert "Dueling leaders" in d.text() and "two_phase_commit" not in d.text()
-        assert "starve each other" in d.text()  # the preview
+        assert "preempt each other" in d.text()  # the preview
         await d.press("enter")
         await d.pilot.pause()
         assert d.where == "Play"
@@ -62,7 +62,7 @@ async def test_on_a_small_screen_what_is_told_of_a_scenario_is_read_page_by_page
         await d.press(*["ctrl+down"] * 9)
         assert "m9   p1 > a3" in d.text()
         await d.press(*["ctrl+up"] * 9)
-        assert "starve each other" in d.text()
+        assert "preempt each other" in d.text()
 
 
 @on_screen

@@ -30,7 +30,7 @@ do = [
 async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sight() -> None:
     async with playing(size=(80, 24), until=None) as d:
         for sight in (
-            "p2's requests are faster",
+            "p2's Prepares arrive first",
             "a3 acceptor",
             "▸ m7",
         ):
@@ -39,7 +39,7 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sig
             ("1", "p1 proposer"),
             ("2", "what m7 would do"),
             ("3", "space-time"),
-            ("4", "p2's requests are faster"),
+            ("4", "p2's Prepares arrive first"),
         ):
             await d.press(key)
             text = d.text()

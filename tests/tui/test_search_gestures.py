@@ -203,7 +203,7 @@ def test_a_search_that_makes_no_sense_is_refused_in_a_sentence(line: str, why: s
 async def test_what_is_worth_seeing_is_a_key_away() -> None:
     async with playing("consensus/paxos") as d:
         await d.press("I")
-        assert "Two leaders at once" in d.text()
+        assert "Dueling leaders: both" in d.text()
         await d.press("enter")
         await d.until(lambda: "steps from here" in d.text())
         await d.press("enter")

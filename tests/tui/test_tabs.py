@@ -12,7 +12,7 @@ async def test_a_script_begins_with_its_story() -> None:
     async with playing(size=SMALL) as d:
         assert "[4 Story]" in d.text() and "space begins." in d.text()
         await d.press("space")
-        assert "p1 wants to lead" in d.text()
+        assert "p1 wants to propose" in d.text()
 
 
 @on_screen

@@ -29,9 +29,9 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
         await d.press("h")
         game = d.app.game
         await click_word(d, "ballot", d.play.query_one("#story"))
-        assert "One numbered attempt" in d.text() and "Example: One round is enough" in d.text()
+        assert "One numbered attempt" in d.text() and "Example: Paxos: the normal case" in d.text()
         await d.press("enter")
-        await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
+        await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         await d.press("space", "m", "x")
         assert d.app.game is game and d.log()[-2:] == ["hold m7", "drop m7"]
 
@@ -60,7 +60,7 @@ async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
 async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed() -> None:
     async with playing(until=1) as d:
         await d.press("r", "question_mark", *"ballot", "enter")
-        await d.until(lambda: "One round is enough" in d.text().splitlines()[0])
+        await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         assert not d.play.auto.running
         await d.press("space", "N")
         assert "nothing follows" in d.notices()

@@ -204,7 +204,7 @@ def test_the_preview_of_a_message_for_a_layer_is_that_of_its_handler_there() -> 
     [first, *_] = run.state.in_flight()
     found = preview(run, first)
     assert found.title == "p2.ofcons · Process.read"
-    assert found.rule.startswith("Promise to accept nothing of an older ballot")
+    assert found.rule.startswith("Promise to reject older ballots")
     assert "ofcons.read_ballot: 0 → 1" in found.effects
 
 
