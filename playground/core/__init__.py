@@ -1,4 +1,4 @@
-"""The pure core: worlds are values, and `step` is the only way one comes from another."""
+"""The pure core: immutable worlds, and the `step` function that defines their semantics."""
 
 from playground.core.actions import Action as Action
 from playground.core.actions import Ask as Ask

@@ -1,4 +1,4 @@
-"""Everything that can be done to a world.  An action is a value."""
+"""The actions that `step` applies to a world. Actions are immutable values."""
 
 from __future__ import annotations
 
@@ -18,25 +18,25 @@ class Drop(Record):
 
 
 class Duplicate(Record):
-    """One more copy of an envelope that is in flight."""
+    """Duplicate an envelope that is in flight."""
 
     envelope: Envelope
 
 
 class Replay(Record):
-    """One more copy of an envelope that was in flight once."""
+    """Resend an envelope that was in flight earlier."""
 
     envelope: Envelope
 
 
 class Forge(Record):
-    """An envelope that nobody sent."""
+    """Inject an envelope that no node sent."""
 
     envelope: Envelope
 
 
 class Edit(Record):
-    """An envelope in flight says something else from now on."""
+    """Replace the message in an envelope that is in flight."""
 
     envelope: Envelope
     message: Message
@@ -48,7 +48,7 @@ class Fire(Record):
 
 
 class Ask(Record):
-    """`then` is asked later, one after the other, each when the one before has been answered."""
+    """Give a node an input. Each input in `then` follows once the previous one is answered."""
 
     pid: Pid
     input: Input
@@ -56,8 +56,9 @@ class Ask(Record):
 
 
 class Crash(Record):
-    """`after=None`: at once.  `after=k`: in the middle of what it does next, when it has done k
-    effects (a write to the disk, a message sent, a timer set, an output told)."""
+    """Crash a node immediately (`after=None`), or after the first `after` effects of its next step.
+    Effects include disk writes, sends, timer changes and outputs.
+    """
 
     pid: Pid
     after: int | None = None
@@ -65,7 +66,7 @@ class Crash(Record):
 
 class Recover(Record):
     pid: Pid
-    amnesia: bool = False  # the disk is lost, too
+    amnesia: bool = False  # stable storage is lost as well
 
 
 class Cut(Record):
@@ -73,19 +74,19 @@ class Cut(Record):
 
 
 class Heal(Record):
-    """Mends the given links, or all of them."""
+    """Restore the given links, or all links."""
 
     links: frozenset[Link] | None = None
 
 
 class Elapse(Record):
-    """So much real time passes."""
+    """Advance real time."""
 
     by: Instant
 
 
 class SetClock(Record):
-    """A clock goes at another rate, or is set by an offset, or (strobe) to the real time."""
+    """Change a clock's rate, shift it by an offset, or (`strobe`) set it to real time."""
 
     pid: Pid
     rate: Fraction | None = None
@@ -94,15 +95,14 @@ class SetClock(Record):
 
 
 class Corrupt(Record):
-    """The node's keys are the adversary's.  It goes on as before, or follows a strategy: a subclass
-    of its role."""
+    """Give the adversary a node's keys, and optionally run a strategy: a subclass of its role."""
 
     pid: Pid
     strategy: type[Role] | None = None
 
 
 class Tick(Record):
-    """The round is over, and the next one begins."""
+    """End the current round and begin the next."""
 
 
 Action = (

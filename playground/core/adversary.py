@@ -1,4 +1,4 @@
-"""What the adversary can do with the keys that it holds: those of the corrupted nodes."""
+"""Forgery and corruption. The adversary holds only the keys of corrupted nodes."""
 
 from __future__ import annotations
 
@@ -12,10 +12,12 @@ from playground.values import replace, text
 
 
 def made(world: World, envelope: Envelope) -> Envelope:
-    """The envelope as the adversary can make it: in the name of a node whose key it lacks it
-    carries a bad tag, where there are tags, unless that node has signed just that for somebody.
-    Raises NotEnabled for a signature that it can't have: it can pass on those that were ever sent,
-    and make those of corrupted nodes."""
+    """Return the envelope as the adversary is able to forge it.
+
+    With MACs or signatures, an envelope in the name of an uncorrupted node gets an invalid tag,
+    unless that node has already signed this very message. The adversary can copy signatures that
+    were sent and create those of corrupted nodes; any other signature raises NotEnabled.
+    """
     auth = world.rules.model.auth
     for proof in sorted(needed(envelope.message, auth, world.corrupt) - world.spoken, key=repr):
         said, whom = text(proof.body), ""
@@ -34,7 +36,7 @@ def made(world: World, envelope: Envelope) -> Envelope:
 
 
 def corrupted(world: World, pid: Pid, strategy: type[Role] | None) -> World:
-    """The node is the adversary's; with a strategy it goes on by another code, its fields kept."""
+    """Corrupt a node. With a strategy, it keeps its fields but runs the strategy's handlers."""
     node = world.nodes[pid]
     if strategy is not None:
         node = turned(node, strategy)
@@ -44,7 +46,7 @@ def corrupted(world: World, pid: Pid, strategy: type[Role] | None) -> World:
 
 
 def may_lie(node: Role, strategy: type[Role] | None) -> bool:
-    """Does the strategy do more than silence the node, towards some others or all?"""
+    """Return whether the strategy does more than omit messages to some or all nodes."""
     if strategy is None or outspoken(strategy) is outspoken(type(node)):
         return False
     return bool(strategy.handlers or strategy.layers)

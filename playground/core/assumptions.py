@@ -1,4 +1,4 @@
-"""Which assumptions of the model an action leaves."""
+"""Detects which assumptions of the model an action violates."""
 
 from __future__ import annotations
 
@@ -31,14 +31,14 @@ from playground.values import Record, text
 
 
 class Breach(Record):
-    """An assumption that was left, and how: "drop on a reliable link"."""
+    """A violated assumption with a description, such as "drop on a reliable link"."""
 
     assumption: Assumption
     what: str
 
 
 def breaches(before: World, action: Action, after: Step) -> list[Breach]:
-    """What `action` did that the theory rules out; [] while it stays inside its model."""
+    """Return the assumptions that `action` violates; [] if it stays within the model."""
     model = before.rules.model
     if before.rules.memory and (how := _misused(before, action)):
         return [Breach("stable memory", how)]
@@ -74,18 +74,19 @@ def breaches(before: World, action: Action, after: Step) -> list[Breach]:
 
 
 def _misused(before: World, action: Action) -> str | None:
-    """What is done to memory, or to an access, that never happens to them."""
+    """Describe a fault that the action applies to shared memory or an access, if any."""
     match action:
         case Crash(pid) | Corrupt(pid) if pid in before.rules.memory:
-            return f"{pid} is memory, which neither crashes nor lies"
+            return f"{pid} is shared memory, which never fails"
         case Drop(e) | Duplicate(e) | Replay(e) | Forge(e) | Edit(e) if before.rules.accesses(e):
             return f"{type(action).__name__.lower()} of an access to memory"
     return None
 
 
 def _too_many(before: World, after: World) -> list[Breach]:
-    """More faulty nodes than the theory can bear.  Who is down beyond the crash bound counts as a
-    traitor, who might have kept silent as well."""
+    """Report a violated fault bound. Each crash beyond the crash bound counts as a silent Byzantine
+    node.
+    """
     if before.down is after.down and before.corrupt is after.corrupt:
         return []
     crashes, bound = before.rules.model.crashes, bearable(before)
@@ -100,7 +101,7 @@ def _too_many(before: World, after: World) -> list[Breach]:
 
 
 def _traitors(world: World) -> tuple[int, int]:
-    """Those that are corrupt, and those that count as such since they are down."""
+    """Return the number of corrupted nodes, and the number of crashes beyond the crash bound."""
     nodes, model = counted(world), world.rules.model
     down = len((world.down - world.corrupt).intersection(nodes))
     liars = world.corrupt.intersection(nodes) if model.byzantine else world.corrupt
@@ -108,7 +109,7 @@ def _traitors(world: World) -> tuple[int, int]:
 
 
 def counted(world: WorldView) -> Sequence[Pid]:
-    """The nodes whose faults the theory counts."""
+    """Return the nodes whose faults count towards the model's bounds."""
     role, nodes = world.rules.model.among, world.nodes
     if role is None:
         return world.rules.pids
@@ -116,7 +117,7 @@ def counted(world: WorldView) -> Sequence[Pid]:
 
 
 def bearable(world: WorldView) -> int:
-    """How many traitors the theory can bear, where there are so many nodes."""
+    """Return how many Byzantine nodes the model tolerates at this cluster size."""
     model = world.rules.model
     if not model.resilience:
         return model.byzantine
@@ -129,23 +130,26 @@ def _count(number: int, what: str) -> str:
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:
-    """At the end of a round; a traitor may as well have sent it in the next one."""
+    """Return whether an envelope is late at the end of a round. A Byzantine node's is not, because
+    the node could have sent it in the next round.
+    """
     return envelope.dst not in world.down and envelope.src not in world.corrupt
 
 
 def unsent(world: WorldView, envelope: Envelope) -> bool:
-    """In rounds, what a node that is down was about to send: the crash came in the middle of the
-    round, and any of these messages may have gone out or not."""
+    """Return whether the envelope's sender crashed during this round, in which case the message may
+    or may not have been sent.
+    """
     return world.rules.model.timing == "rounds" and envelope.src in world.down
 
 
 def _untimely(before: World, action: Action, after: World) -> list[Breach]:
-    """What breaks the bounds on delays and clocks, where there are any."""
+    """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse() if before.rules.model.delay is not None:
             return [Breach("synchrony", what) for what in _late(before, after)]
         case Fire(pid, timer) if before.time and not before.time.is_due(pid, timer):
-            return [Breach("drift", f"{type(timer.bare).__name__} of {pid} went off early")]
+            return [Breach("drift", f"{type(timer.bare).__name__} of {pid} fired early")]
         case SetClock(pid, rate):
             found = []
             if rate is not None and abs(rate - 1) > before.rules.model.drift:
@@ -157,8 +161,9 @@ def _untimely(before: World, action: Action, after: World) -> list[Breach]:
 
 
 def _late(before: World, after: World) -> list[str]:
-    """What became late as time passed: messages, also those that wait at a cut, and timers; where
-    delays are bounded, a node takes no time to do what is due."""
+    """Describe the messages and timers that became late as time passed. Messages held at a
+    partition count too, and with bounded delays a due timer must fire immediately.
+    """
     delay, now, then = before.rules.model.delay, before.time, after.time
     assert delay is not None and now is not None and then is not None
     honest = [e for e in before.network if e.dst not in before.down and e.src not in before.corrupt]
@@ -174,9 +179,9 @@ def _late(before: World, after: World) -> list[str]:
 
 
 def _loss(before: World, action: Action, after: Step) -> str | None:
-    """How a message was lost; what a traitor sent it may as well not have sent."""
+    """Describe a message loss, if any. Dropping a Byzantine node's message is not a loss."""
     if after.lost and not isinstance(action, Tick | Elapse):
-        return "loss across a cut of reliable links"
+        return "loss on reliable links across a partition"
     match action:
         case Drop(e) if not (e.dst in before.down or e.src in before.corrupt or unsent(before, e)):
             return "drop on a reliable link"

@@ -1,5 +1,4 @@
-"""Links that hold only so many messages: a node takes nothing that would make it send into a full
-one."""
+"""Bounded links. A node does not handle an event that would make it send on a full link."""
 
 from __future__ import annotations
 
@@ -12,24 +11,26 @@ from playground.core.world import World
 
 
 class Full(NotEnabled):
-    """There is no room for what a node would send."""
+    """A step would send on a full link."""
 
 
 def require_room(world: World, sent: Iterable[Envelope]) -> None:
-    """Raises Full, if one of these does not fit on its link beside what is there."""
+    """Raise Full if any of these envelopes would exceed its link's capacity."""
     if overfull := first_overfull(world.network, sent, world.rules.model.capacity or 0):
         raise Full(overfull)
 
 
 def first_overfull(there: Iterable[Envelope], sent: Iterable[Envelope], capacity: int) -> str:
-    """What does not fit; "" if there is room for all.  Each kind of message has its own."""
+    """Describe the first envelope that does not fit, or return "". The capacity applies to each
+    message type separately.
+    """
     sent = list(sent)
     held = Counter(map(_lane, there)) if sent else Counter()
     for envelope in sent:
         held[_lane(envelope)] += 1
         if held[_lane(envelope)] > capacity:
             kind = type(envelope.message).__name__
-            return f"{envelope.src} has no room for a {kind} on {envelope.src}>{envelope.dst}"
+            return f"{envelope.src} cannot send {kind}: {envelope.src}>{envelope.dst} is full"
     return ""
 
 

@@ -1,7 +1,6 @@
-"""Choices: a node that tosses a coin, or picks a partner, does nothing else before that is decided.
+"""Nondeterministic choices. A node with a pending choice handles no other event.
 
-The options of a choice are among the timers of its node.  Each may happen next, and takes the other
-options of its layer with it.
+The options are stored among the node's timers. Firing one removes the other options of its layer.
 """
 
 from __future__ import annotations
@@ -16,24 +15,24 @@ from playground.values import replace
 
 Option = tuple[Pid, Timer]
 
-ONE = "one choice at a time: choose again when this one has been made"
+ONE = "one choice at a time: call choose() again after the pending choice is made"
 
 
 def options(world: WorldView) -> list[Option]:
-    """Everything that may be chosen now, in an order that only contents decide."""
+    """Return all pending options in a deterministic order."""
     if not world.choosing:
         return []
     return sorted((t for t in world.timers if isinstance(t[1].bare, Choice)), key=repr)
 
 
 def open_at(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
-    """What this layer of a node has to choose from."""
+    """Return the pending options of one layer of a node."""
     own = [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice)]
     return [(p, t) for p, t in own if t.path == path]
 
 
 def undecided(world: WorldView, pid: Pid) -> str | None:
-    """Why this node can't do anything else now, or None if it can."""
+    """Describe the pending choice that blocks this node, or return None."""
     if pid not in world.choosing:
         return None
     what = " or ".join(str(option) for p, option in options(world) if p == pid)
@@ -41,14 +40,14 @@ def undecided(world: WorldView, pid: Pid) -> str | None:
 
 
 def require_decided(world: World, *pids: Pid) -> None:
-    """Raises NotEnabled."""
+    """Raise NotEnabled if any of these nodes has a pending choice."""
     for pid in pids if world.choosing else ():
         if why := undecided(world, pid):
             raise NotEnabled(why)
 
 
 def chosen(world: World, pid: Pid, option: Timer) -> World:
-    """The same world when the choice has been made, but for what comes of it."""
+    """Remove the choice that `option` resolves, without running its handler."""
     gone, time = open_at(option.path, pid, world.timers), world.time
     for timer in gone:
         time = time and time.unset(*timer)

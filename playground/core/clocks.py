@@ -1,4 +1,4 @@
-"""Local clocks, for timed worlds.  In other worlds no time and no clock is in the state."""
+"""Local clocks for timed models. Other models have no time in their state."""
 
 from __future__ import annotations
 
@@ -10,33 +10,33 @@ from playground.values import Map, Record, replace
 
 
 class Clock(Record):
-    """It showed `reading` at real time `at`, and goes at `rate` ever since."""
+    """A clock that showed `reading` at real time `at` and has run at `rate` since."""
 
     at: Instant = Instant(0)
     reading: Instant = Instant(0)
     rate: Fraction = Fraction(1)
 
     def shows(self, now: Instant) -> Instant:
-        """The local time at real time `now`."""
+        """Return the local time at real time `now`."""
         if self is TRUE:
             return now
         return self.reading + self.rate * (now - self.at)
 
     def when(self, local: Instant) -> Instant | None:
-        """The real time at which it shows `local`; None if it stands still."""
+        """Return the real time at which the clock shows `local`, or None if it is stopped."""
         if self is TRUE:
             return local
         return self.at + (local - self.reading) / self.rate if self.rate else None
 
 
 TRUE = Clock()
-"""Shows the real time, as nearly all clocks do: then there is nothing to compute."""
+"""The perfect clock. Nearly all clocks are perfect, so it has a fast path."""
 
 
 class Time(Record):
-    """The real time, which no node can see, and the clocks that they can.
+    """Real time, which nodes cannot observe, and their local clocks.
 
-    due  the local time at which each timer goes off
+    due  the local time at which each timer fires
     """
 
     clocks: Map[Pid, Clock]
@@ -44,21 +44,21 @@ class Time(Record):
     due: Map[tuple[Pid, Timer], Instant] = Map()
 
     def local(self, pid: Pid) -> Instant:
-        """What the clock of this node shows."""
+        """Return the time on this node's clock."""
         return self.clocks[pid].shows(self.now)
 
     def is_due(self, pid: Pid, timer: Timer) -> bool:
         return self.due[pid, timer] <= self.local(pid)
 
     def when(self, timer: tuple[Pid, Timer]) -> Instant | None:
-        """The real time at which a timer is due; None if its clock stands still before that."""
+        """Return the real time at which a timer is due, or None if its clock stops before then."""
         pid, _ = timer
         if (when := self.clocks[pid].when(self.due[timer])) is not None:
             return when
         return self.now if self.is_due(*timer) else None
 
     def next(self) -> Instant | None:
-        """How long until the next timer is due: 0 if one is already; None if none ever will be."""
+        """Return the time until the next timer is due: 0 if one is due, None if none will be."""
         times = [when for when in map(self.when, self.due) if when is not None]
         return max(min(times) - self.now, Instant(0)) if times else None
 
@@ -73,12 +73,11 @@ class Time(Record):
         return replace(self, due=self.due.without((pid, timer)))
 
     def forget(self, pid: Pid) -> Time:
-        """The node is down: none of its timers is set."""
+        """Remove all timers of a crashed node."""
         return replace(self, due=self.due.without(*(t for t in self.due if t[0] == pid)))
 
     def adjust(self, pid: Pid, rate: Fraction | None, offset: Instant | None, strobe: bool) -> Time:
-        """From now on this clock goes at another rate, or is set by an offset, or (strobe) to the
-        real time."""
+        """Change a clock's rate, shift it by an offset, or (`strobe`) set it to real time."""
         clock = self.clocks[pid]
         reading = self.now if strobe else clock.shows(self.now) + (offset or 0)
         changed = Clock(self.now, reading, clock.rate if rate is None else rate)

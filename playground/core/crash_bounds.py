@@ -1,4 +1,4 @@
-"""How many nodes may crash in a run: so many of all, or so many of each role."""
+"""Bounds on the number of crashes in a run, either in total or per role."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from playground.core.world import WorldView
 from playground.protocol import Map, Pid
 
 Crashes = int | Map[str, int]
-"""1, or by the names of roles, as in {acceptor: 1, proposer: 1}: then nobody else crashes."""
+"""A total, or a bound per role such as {acceptor: 1, proposer: 1}; other roles do not crash."""
 
 
 def total(crashes: Crashes) -> int:
@@ -15,7 +15,7 @@ def total(crashes: Crashes) -> int:
 
 
 def members(world: WorldView, role: str) -> tuple[Pid, ...]:
-    """The nodes of a role, by its name in any case of letters."""
+    """Return the nodes of a role, whose name is matched case-insensitively."""
     return tuple(
         pid
         for pid in world.rules.pids
@@ -24,7 +24,7 @@ def members(world: WorldView, role: str) -> tuple[Pid, ...]:
 
 
 def some(world: WorldView, role: str) -> tuple[Pid, ...]:
-    """The same.  Raises NotEnabled if there are none."""
+    """Return the nodes of a role. Raises NotEnabled if there are none."""
     if found := members(world, role):
         return found
     roles = sorted({type(node).__name__ for node in world.nodes.values()})
@@ -32,20 +32,20 @@ def some(world: WorldView, role: str) -> tuple[Pid, ...]:
 
 
 def budgets(crashes: Crashes) -> dict[str, int]:
-    """How many crashes there may be, by the name of the budget that they are taken from."""
+    """Return the number of crashes allowed, by budget name."""
     if isinstance(crashes, int):
         return {"crashes": crashes}
     return {f"crashes of {role}": most for role, most in crashes.items()}
 
 
 def mortal(world: WorldView, crashes: Crashes) -> frozenset[Pid]:
-    """The nodes that may crash."""
+    """Return the nodes that may crash."""
     most = budgets(crashes)
     return frozenset(pid for pid, name in budget_of(world, crashes).items() if most[name])
 
 
 def budget_of(world: WorldView, crashes: Crashes) -> dict[Pid, str]:
-    """The budget from which a crash of each node is taken; without one, it does not crash."""
+    """Return the budget that each node's crash is charged to. Other nodes do not crash."""
     if isinstance(crashes, int):
         return {pid: "crashes" for pid in world.rules.pids if pid not in world.rules.memory}
     found: dict[Pid, str] = {}

@@ -1,4 +1,4 @@
-"""What can happen next in a world."""
+"""The actions that are enabled in a world."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from playground.protocol import Choice, Instant, Pid, Timer
 
 
 def enabled(world: World) -> Iterator[Action]:
-    """What can happen next without anybody meddling, in an order that only contents decide."""
+    """Yield the enabled actions other than faults, in a deterministic order."""
     arriving = [e for e in world.network.heads() if undeliverable(world, e) is None]
     if world.programs:
         yield from next_inputs(world)
@@ -30,16 +30,20 @@ def enabled(world: World) -> Iterator[Action]:
 
 
 def may_fire(world: WorldView, pid: Pid, timer: Timer) -> bool:
-    """Where there is time, when it is due; and only a choice, while the node has one to make."""
+    """Return whether a timer can fire: it must be due if the model is timed, and must be an option
+    if the node has a pending choice.
+    """
     if pid in world.choosing and not isinstance(timer.bare, Choice):
         return False
     return world.time is None or world.time.is_due(pid, timer)
 
 
 def until_due(world: World) -> Instant | None:
-    """How long until the next thing is due: a timer, or a message where delays are bounded.  None
-    if nothing ever will be.  Where delays are bounded, what is due can't wait: then it is 0; but
-    what is late already may as well come later still."""
+    """Return the time until the next timer or message deadline, or None if there is none.
+
+    With bounded delays, anything that is due now blocks time and the result is 0. A message that is
+    already late does not block time.
+    """
     time, delay = time_of(world), world.rules.model.delay
     due = [when for when in map(time.when, time.due) if when is not None]
     if delay is None:
@@ -50,17 +54,17 @@ def until_due(world: World) -> Instant | None:
 
 
 def undeliverable(world: WorldView, envelope: Envelope) -> str | None:
-    """Why `envelope` can't arrive now, or None if it can."""
+    """Return why `envelope` cannot be delivered now, or None if it can."""
     if why := barred(world, envelope):
         return why
     if world.rules.model.capacity is None:
         return None
-    assert isinstance(world, World), "only the value of a world has links that fill"
+    assert isinstance(world, World), "link capacity needs a World, which has the network"
     return no_room(world, Deliver(envelope))
 
 
 def next_inputs(world: WorldView) -> list[Ask]:
-    """What clients that have their answer are asked next, if there is room for what they send."""
+    """Return the next input of each idle client, unless a full link blocks it."""
     asks = [
         Ask(pid, program.inputs[0])
         for pid, program in world.programs.items()
@@ -68,12 +72,12 @@ def next_inputs(world: WorldView) -> list[Ask]:
     ]
     if world.rules.model.capacity is None:
         return asks
-    assert isinstance(world, World), "only the value of a world has links that fill"
+    assert isinstance(world, World), "link capacity needs a World, which has the network"
     return [ask for ask in asks if no_room(world, ask) is None]
 
 
 def no_room(world: World, action: Action) -> str | None:
-    """Why this has to wait until there is room, or None if it need not."""
+    """Return why a full link blocks this action, or None."""
     if world.rules.model.capacity is None:
         return None
     try:

@@ -1,4 +1,4 @@
-"""Why a step can't be taken.  The world that it was asked of stays as it was."""
+"""The errors that `step` raises. The original world is always left unchanged."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from playground.values import Record
 
 
 class CannotStep(Exception):
-    """One sentence says why."""
+    """A step cannot be taken. The message explains why in one sentence."""
 
 
 class NotEnabled(CannotStep):
@@ -16,7 +16,7 @@ class NotEnabled(CannotStep):
 
 
 class HandlerFailed(CannotStep):
-    """A handler of the protocol raised, or did what can't be done; `cause` is what was wrong."""
+    """A handler raised an exception or produced an invalid effect; see `cause`."""
 
     def __init__(self, pid: Pid, event: Event | None, cause: BaseException) -> None:
         what = "its start" if event is None else repr(event)
@@ -27,10 +27,10 @@ class HandlerFailed(CannotStep):
 
 
 class Discarded(Record):
-    """Takes the place of HandlerFailed in a tampered run.  The event of a recovery is None."""
+    """A handler failure in a tampered run, which is recorded instead of raising HandlerFailed."""
 
     pid: Pid
-    event: Event | None
+    event: Event | None  # None for a recovery
     reason: str
 
     def __str__(self) -> str:
@@ -39,14 +39,14 @@ class Discarded(Record):
 
 
 class PropertyFailed(CannotStep):
-    """The check of a property raised; `__cause__` is what it raised."""
+    """A property's check raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
         super().__init__(f"the property {name} failed: {_said(cause)}{_where(cause)}")
 
 
 class MeasureFailed(CannotStep):
-    """A measure raised; `__cause__` is what it raised."""
+    """A measure raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
         super().__init__(f"the measure {name} failed: {_said(cause)}{_where(cause)}")

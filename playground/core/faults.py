@@ -1,5 +1,4 @@
-"""What a world that goes wrong looks like: nodes that are down, links that are cut; and what is
-refused because of it."""
+"""The effects of crashes and partitions, and the preconditions of actions."""
 
 from __future__ import annotations
 
@@ -17,10 +16,10 @@ from playground.values import replace
 
 
 def crashed(world: World, pid: Pid, node: Role) -> World:
-    """Down, with its volatile fields and its timers forgotten."""
+    """Mark a node as down, and discard its volatile fields and timers."""
     try:
         left = forgotten(node)
-    except Exception as error:  # whatever the function of an `initially` may raise
+    except Exception as error:  # `initially` runs protocol code
         raise HandlerFailed(pid, None, error) from error
     return replace(
         world,
@@ -40,7 +39,7 @@ def without_timer(world: World, pid: Pid, timer: Timer) -> World:
 
 
 def without(world: World, lost: Iterable[Envelope]) -> World:
-    """The same world, but for some messages."""
+    """Return the world without these envelopes."""
     network = world.network
     for envelope in lost:
         network = network.take(envelope)
@@ -48,14 +47,14 @@ def without(world: World, lost: Iterable[Envelope]) -> World:
 
 
 def time_of(world: World) -> Time:
-    """Raises NotEnabled where there is none."""
+    """Return the world's time. Raises NotEnabled if the model is not timed."""
     if world.time is None:
-        raise NotEnabled(f"there is no time here: timing is {world.rules.model.timing}")
+        raise NotEnabled(f"this model has no clocks: timing is {world.rules.model.timing}")
     return world.time
 
 
 def swallowed(world: World, envelope: Envelope) -> bool:
-    """Is it lost in a cut that drops?"""
+    """Return whether a partition drops this envelope."""
     drops = world.rules.model.partitions == "drop"
     return drops and (envelope.src, envelope.dst) in world.cuts
 
@@ -66,8 +65,8 @@ def require_known(world: World, pid: Pid) -> None:
 
 
 def unknown(world: World, pid: Pid) -> NotEnabled:
-    """That there is no such node, and which there may be."""
-    from difflib import get_close_matches  # where nothing is wrong nobody waits for it
+    """Return the error for an unknown node, with a suggestion."""
+    from difflib import get_close_matches  # imported late to keep start-up fast
 
     near = get_close_matches(pid, world.nodes, 1)
     hint = f"did you mean {near[0]}?" if near else f"the nodes are {', '.join(world.rules.pids)}"
@@ -81,14 +80,14 @@ def require_up(world: World, pid: Pid) -> None:
 
 
 def barred(world: WorldView, envelope: Envelope) -> str | None:
-    """The same, wherever there is room for what its receiver will send."""
+    """Return why `envelope` cannot be delivered now, ignoring link capacity, or None."""
     if world.choosing and (why := undecided(world, envelope.dst)):
         return why
     return unreachable(world, envelope)
 
 
 def unreachable(world: WorldView, envelope: Envelope) -> str | None:
-    """Why `envelope` can't arrive before somebody recovers or heals something, or None."""
+    """Return the crash or partition that blocks `envelope`, or None."""
     if envelope.dst in world.down:
         return f"{envelope.dst} is down"
     if world.cuts and (envelope.src, envelope.dst) in world.cuts:

@@ -25,11 +25,11 @@ from playground.protocol.events import (
 from playground.protocol.observations import NodeStep, Observation
 
 ENDLESS = 1_000
-"""So many reactions of a node to itself can't be meant."""
+"""The number of messages to itself in one step beyond which a node is taken to loop forever."""
 
 
 def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
-    """Is it certain that this message has no effect on a node without a clock, or on observers?"""
+    """Return whether the message certainly affects neither an untimed node nor any observation."""
     message = envelope.message
     call = call_for(node, message, envelope.src, path=envelope.path)
     if call is None:
@@ -57,7 +57,7 @@ def handled(
     last = _called(before, event, call, clock)
     node_steps = [last]
     local = _local(pid, last.effects)
-    for path, message in local:  # it grows as they are handled
+    for path, message in local:  # the list grows during the loop
         if len(node_steps) > ENDLESS:
             raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
         own = call_for(last.after, message, pid, path=path)

@@ -1,7 +1,7 @@
-"""The reaction of one node, which may be a stack of layers.
+"""Event handling in one node, which may be a stack of layers.
 
-Requests go down, indications go up, and messages and timers find their layer by its path.  All that
-happens between the layers of a node belongs to the one atomic step of the node.
+Requests go down, indications go up, and messages and timers are routed by their layer's path. All
+interaction between a node's layers is part of one atomic step.
 """
 
 from __future__ import annotations
@@ -42,30 +42,29 @@ from playground.values import Record, replace
 
 
 class LayerCall(Record):
-    """A handler of the layer at the end of `path`, and its arguments.  `start`, `recover` and TICK
-    are for all layers."""
+    """A call to a handler of the layer at `path`. `start`, `recover` and TICK go to all layers."""
 
     handler: str
     args: tuple[Any, ...] = ()
     path: Path = ()
-    original: Signed[Any] | None = None  # of a message that its sender signs
+    original: Signed[Any] | None = None  # set for a signed message
 
 
 TICK = "the end of a round"
-"""What every layer hears that has a handler for it."""
+"""A pseudo handler name that stands for the Tick handler of each layer."""
 
 START = LayerCall("start")
 RECOVER = LayerCall("recover")
 
 
 def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall | None:
-    """What an event sets off in the layer at the end of `path`; None if it is ignored there."""
+    """Return the handler call for an event in the layer at `path`, or None if it is ignored."""
     kind = type(event)
     if path and not node.layers:
         return None
     if kind is Tick and node.layers:
         return LayerCall(TICK) if any(Tick in part.handlers for _, part in stack(node)) else None
-    making = not issubclass(kind, Timer)  # which was of a layer that has been given up
+    making = not issubclass(kind, Timer)  # a timer must not recreate a discarded layer
     part = layer_at(node, path, making) if path else node
     name = part.handlers.get(kind) if part is not None else None
     if name is None:
@@ -75,7 +74,7 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
 
 
 def reaction(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, list[Effect]]:
-    """The node after its handler, and what it did, in order.  Raises what the handler raises."""
+    """Run a call and return the new node and its effects in order. Exceptions propagate."""
     if not node.layers:
         return _alone(node, call, clock)
     if call.path:
@@ -101,7 +100,7 @@ def _alone(node: Role, call: LayerCall, clock: Instant | None) -> tuple[Role, li
 def _below(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """A layer reacts, and then the layers above hear what it tells."""
+    """Run a call in a lower layer, and pass its outputs to the layers above."""
     node, effects = _within(node, place, call, clock)
     return _settled(node, effects, clock)
 
@@ -109,8 +108,9 @@ def _below(
 def _within(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """A layer reacts, which begins now if nobody has called it before; and what it did, as the role
-    above sees it."""
+    """Run a call in a lower layer, starting the layer first if it is new. The effects are returned
+    as the role above sees them.
+    """
     layer = part_of(node, place)
     begun: list[Effect] = []
     if len(place) > 1 and place[1] not in getattr(node, place[0]):
@@ -122,8 +122,9 @@ def _within(
 def _settled(
     node: Role, effects: Iterable[Effect], clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """Carry out what passes between this role and the layers right below it.  What passed further
-    down, with a dotted name, has been carried out there."""
+    """Execute the requests and indications between this role and the layers directly below it.
+    Those with dotted names were already executed further down.
+    """
     done: list[Effect] = []
     todo = deque(effects)
     while todo:
@@ -154,7 +155,7 @@ def _asked(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, lis
 
 
 def _hearing(node: Role, told: Indicate) -> LayerCall | None:
-    """The handler of the role for what a layer outputs; None if it has none."""
+    """Return the role's handler call for a layer's output, or None if it has no handler."""
     kind = type(told.output)
     if name := node._hears.get((told.layer, kind)):
         return LayerCall(name, (*told.key, *told.output))
@@ -163,7 +164,7 @@ def _hearing(node: Role, told: Indicate) -> LayerCall | None:
 
 
 def _carried(node: Role, told: Indicate) -> tuple[Pid, Message, Path] | None:
-    """What a transport has brought for a layer above it: from whom, the message, and the path."""
+    """Return (sender, message, path) if a transport is delivering a message to a layer above it."""
     above = [name for name, transport in node._over.items() if transport == told.layer]
     match told.output:
         case Arrived(src, Parcel(path, message)) if above:
@@ -184,8 +185,9 @@ def _brought(
 
 
 def _sent(node: Role, place: Path, sent: Send) -> Effect:
-    """A message of a layer: it goes out, or down to the transport that the layer stands on.  What a
-    node sends to itself needs no transport."""
+    """Route a layer's message to the network or to its transport. Messages to the node itself
+    bypass the transport.
+    """
     transport = node._over.get(place[0])
     path = (*place, *sent.path)
     if transport is None or sent.to == node.pid:
@@ -197,7 +199,7 @@ def _sent(node: Role, place: Path, sent: Send) -> Effect:
 
 
 def _lifted(node: Role, place: Path, effects: Iterable[Effect]) -> Iterator[Effect]:
-    """The effects of a layer, as the role above it sees them."""
+    """Translate a layer's effects into effects of the role above it."""
     layer, *key = place
     for effect in effects:
         match effect:

@@ -19,16 +19,16 @@ Verdicts = list[tuple[Property, Verdict]]
 
 
 class _Clocks(Role):
-    """In the place of a role, where a property reads clocks."""
+    """A pseudo role in the read set of a property that reads clocks."""
 
 
 class Change(Record):
-    """What a step has changed, as far as a property can see.
+    """The changes of one step that are visible to properties.
 
-    nodes   that have changed, each before and after, with the layers in it
-    seen    observers that have seen something new, by their places in the ghosts of a world
-    clocks  time has passed, or a clock was set
-    moved   other nodes are up, or correct
+    nodes   (before, after) for each changed node and each of its layers
+    seen    the indices in `World.ghosts` of the observations that grew
+    clocks  whether time passed or a clock was adjusted
+    moved   whether the set of crashed or corrupted nodes changed
     """
 
     nodes: Sequence[tuple[Role, Role]] = ()
@@ -38,7 +38,7 @@ class Change(Record):
 
 
 class _Watch:
-    """A property, and what it was seen to look at."""
+    """A property with its read set: the roles that it has read so far."""
 
     def __init__(self, p: Property, observed: Sequence[Observation[object]]) -> None:
         self.property = p
@@ -47,7 +47,7 @@ class _Watch:
         self._ghosts = frozenset(observed.index(o) for o in p.sees)
         self._asked = False
         self._read: set[type[Role]] = set()
-        self._reads: dict[type[Role], bool] = {}  # by class of node, as far as it was looked up
+        self._reads: dict[type[Role], bool] = {}  # cache, by node class
 
     def ask(self, *systems: WorldView) -> Verdict:
         known = len(self._read)
@@ -55,7 +55,7 @@ class _Watch:
             verdict = self.property(
                 *[_Watched(system, self._read, self.property.sees) for system in systems]
             )
-        except Exception as error:  # whatever the check of somebody's protocol may raise
+        except Exception as error:  # the check is protocol code
             raise PropertyFailed(self.property.name, error) from error
         if len(self._read) > known or not self._asked:
             self._asked = True
@@ -63,13 +63,13 @@ class _Watch:
         return verdict
 
     def ask_again(self, before: WorldView, after: WorldView, change: Change) -> Verdict | None:
-        """None if the change can't have made a difference."""
+        """Check the property again, or return None if the change cannot affect it."""
         if not (change.moved or self._concerned(change)):
             return None
         return self.ask(before, after) if self._between else self.ask(after)
 
     def ask_nodes(self, changed: Iterable[tuple[Role, Role]], role: type[Role]) -> Verdict | None:
-        """The same, of a property that speaks of every node of `role` on its own."""
+        """Check a per-node property on the changed nodes of `role`; None if there are none."""
         verdict: Verdict | None = None
         try:
             for nodes in changed:
@@ -77,7 +77,7 @@ class _Watch:
                     verdict = self.property.check(*(nodes if self._between else nodes[1:]))
                     if not verdict:
                         break
-        except Exception as error:  # whatever the check of somebody's protocol may raise
+        except Exception as error:  # the check is protocol code
             raise PropertyFailed(self.property.name, error) from error
         return verdict
 
@@ -97,8 +97,9 @@ class _Watch:
 
 
 class _Nodes(Sequence[R]):
-    """Nodes of a role.  Only who looks at one has read it: how many there are never changes, but by
-    moves that everybody is told of."""
+    """The nodes of a role. Accessing an element adds the role to the read set. Taking the length
+    does not, because it changes only in steps after which every property is checked.
+    """
 
     __slots__ = ("_nodes", "_read", "_role")
 
@@ -127,7 +128,7 @@ class _Nodes(Sequence[R]):
 
 
 class _Watched:
-    """A world that notes which roles a property looks at."""
+    """A view of a world that records which roles a property reads."""
 
     __slots__ = ("_read", "_sees", "_world", "tampered")
 
@@ -166,8 +167,9 @@ class _Watched:
 
 
 class Monitor:
-    """Checks after each step only the properties whose facts that step may have changed: a run of
-    a million steps asks few of them often."""
+    """An incremental property checker: after a step, it checks only the properties whose read set
+    may have changed.
+    """
 
     def __init__(self, properties: Iterable[Property], observed: Sequence[Observation[object]]):
         self.properties = tuple(properties)
@@ -175,12 +177,12 @@ class Monitor:
         self._moving = moving(observed)
 
     def first(self, world: World) -> Verdicts:
-        """The verdicts on the world that a run begins with."""
+        """Return the verdicts on the initial world."""
         watches = [w for w in self._watches if w.property.kind != "between"]
         return [(w.property, w.ask(world)) for w in watches]
 
     def next(self, before: World, step: Step) -> Verdicts:
-        """New verdicts after a step; a property that is not there has the verdict that it had."""
+        """Return the new verdicts after a step. Omitted properties keep their previous verdict."""
         after = step.world
         clocks = before.time is not after.time
         moved = self._moving if before.network is not after.network else []
@@ -209,17 +211,17 @@ class Monitor:
 
 
 def measured(measure: Measure, world: WorldView) -> tuple[Number, ...]:
-    """What the measure tells of this world.  Raises MeasureFailed."""
+    """Evaluate a measure on this world. Raises MeasureFailed."""
     try:
         return measure(_Watched(world, set(), measure.sees))
-    except Exception as error:  # whatever the code of somebody's protocol may raise
+    except Exception as error:  # the measure is protocol code
         if world.tampered:
             return ()
         raise MeasureFailed(measure.name, error) from error
 
 
 def news(before: tuple[Any, ...], after: tuple[Any, ...]) -> Sequence[int]:
-    """Which observers have seen something new: their places in the ghosts of a world."""
+    """Return the indices in `World.ghosts` of the observations that grew."""
     if before is after:
         return ()
     pairs = zip(before, after, strict=True)

@@ -1,4 +1,4 @@
-"""Networks: persistent multisets of envelopes on their way."""
+"""Networks: persistent collections of the envelopes in flight."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ Link = tuple[Pid, Pid]
 
 
 class Envelope(Record, cache_hash=True):
-    """A message on its way.  Envelopes are values: two with equal contents are the same."""
+    """A message in flight. Envelopes with equal contents are interchangeable."""
 
     src: Pid
     dst: Pid
     message: Message
-    genuine: bool = True  # False: its receiver will see that its tag is bad (auth mac or sig)
-    at: Instant | None = None  # in timed worlds, when it was put on its way
-    path: Path = ()  # the layer of its receiver that it is for
+    genuine: bool = True  # False: the receiver will reject its tag (auth mac or sig)
+    at: Instant | None = None  # the time of sending, in timed models
+    path: Path = ()  # the destination layer
 
     def __repr__(self) -> str:
         return f"{self.message!r} {self.src}>{self.dst}"
@@ -35,7 +35,7 @@ def _rank(envelope: Envelope) -> tuple[str, str, str, bool, str, Instant]:
 
 
 class Bag(Record):
-    """Unordered: any envelope may arrive next.  `put` and `take` are O(log n)."""
+    """An unordered network, in which any envelope may arrive next. Updates are O(log n)."""
 
     counts: PersistentMap[Envelope, int] = PersistentMap()
 
@@ -53,19 +53,19 @@ class Bag(Record):
         return Bag(counts.set(envelope, copies - 1))
 
     def count(self, envelope: Envelope) -> int:
-        """How many copies are in flight."""
+        """Return how many copies of the envelope are in flight."""
         return self.counts.get(envelope, 0)
 
     def is_next(self, envelope: Envelope) -> bool:
-        """May it arrive now, as far as the order of its link is concerned?"""
+        """Return whether the link's ordering allows this envelope to arrive next."""
         return True
 
     def heads(self) -> list[Envelope]:
-        """The envelopes that may arrive next, each once, in an order that only contents decide."""
+        """Return the distinct envelopes that may arrive next, in a deterministic order."""
         return sorted(self.counts, key=_rank)
 
     def __iter__(self) -> Iterator[Envelope]:
-        """Every envelope, as often as there are copies."""
+        """Yield every envelope, once per copy."""
         for envelope in self.heads():
             for _ in range(self.counts[envelope]):
                 yield envelope
@@ -75,7 +75,7 @@ class Bag(Record):
 
 
 class Fifo(Record):
-    """Each directed link keeps its order: only the oldest envelope of a link arrives in order."""
+    """A network in which each directed link is a FIFO queue."""
 
     links: PersistentMap[Link, tuple[Envelope, ...]] = PersistentMap()
 
@@ -84,7 +84,7 @@ class Fifo(Record):
         return Fifo(self.links.set(link, (*self.links.get(link, ()), envelope)))
 
     def take(self, envelope: Envelope) -> Fifo:
-        """Without the oldest copy of `envelope`, wherever on its link it stands."""
+        """Remove the oldest copy of `envelope`, wherever it is in its queue."""
         link = envelope.src, envelope.dst
         queue = list(self.links.get(link, ()))
         if envelope not in queue:

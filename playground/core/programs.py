@@ -1,5 +1,4 @@
-"""Programs of clients: inputs that a node gets one after the other, each when the one before has
-been answered by a Decision."""
+"""Client programs: sequences of inputs, each issued once a Decision answers the previous one."""
 
 from __future__ import annotations
 
@@ -14,12 +13,12 @@ from playground.values import Map, replace
 
 
 def client(pid: Pid, first: Input, *then: Input) -> Ask:
-    """What a workload wants of a node."""
+    """Build the action that starts a client's program."""
     return Ask(pid, first, then)
 
 
 def asked(world: World, ask: Ask) -> World:
-    """The same world, in which this is being asked; but for what comes of it."""
+    """Update the client's program for this input, without running the handler."""
     if not (ask.then or ask.pid in world.programs):
         return world
     program = Program(ask.then) if ask.then else world.programs[ask.pid]
@@ -32,7 +31,7 @@ def asked(world: World, ask: Ask) -> World:
 
 
 def answered(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:
-    """The programs after these steps of a node."""
+    """Return the programs after a node's steps, which may have answered its pending input."""
     program = world.programs.get(pid)
     if program is None or not program.busy or not any(map(_answers, steps)):
         return world.programs
@@ -44,7 +43,7 @@ def _answers(step: NodeStep) -> bool:
 
 
 def given_up(world: World, pid: Pid) -> Map[Pid, Program]:
-    """The programs when a node has crashed: it goes on with what comes next."""
+    """Return the programs after a crash, which abandons the node's pending input."""
     program = world.programs.get(pid)
     if program is None or not program.busy:
         return world.programs

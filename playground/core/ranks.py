@@ -1,14 +1,14 @@
-"""Worlds modulo the rank of their ballots, and the hour: what repeats for ever in a livelock.
+"""Canonical forms of worlds for livelock detection, modulo ballot numbers and time.
 
-Ballots only ever grow, so no state of a duel comes back; but if each ballot number is replaced by
-its rank among all that are in use, the duel is seen to go round in a circle.  Numbers to be ranked
-are those whose type is annotated with `ranked`; numbers up to 0 mean "none" and stay.  A ballot
-that comes closer to the one above it will overtake it, so that is no circle.
+Ballots only grow, so duelling proposers never repeat a state. Replacing each ballot number by its
+rank among those in use exposes the cycle. This applies to numbers whose type is annotated with
+`ranked`; numbers up to 0 mean "none" and are kept. A ballot that gains on the next higher one will
+eventually overtake it, so that is not a cycle.
 
-Time only ever goes on, so no state of a node that beats once in a while comes back; but if each
-moment is replaced by how far it is from now, by the clock of its node, it does.  Moments are times
-whose type is annotated with `moment` or `deadline`, and those at which timers are due; of the last
-two all that are past are the same.
+Likewise, time only advances, so a node that sends heartbeats never repeats a state unless each time
+is replaced by its distance from now on the node's clock. This applies to times annotated with
+`moment` or `deadline`, and to the due times of timers. All past deadlines and due times are
+equivalent.
 """
 
 from __future__ import annotations
@@ -28,12 +28,12 @@ from playground.values import Map, names_of
 MIDNIGHT = Instant(0)
 
 Rename = Callable[[Any, Any], Any]
-"""From a number or a moment, and its type, to what it is called."""
+"""A function from a number or time, and its type, to its canonical value."""
 
 
-@lru_cache(maxsize=4096)  # a run is looked through again after every step of it
+@lru_cache(maxsize=4096)  # a run is scanned again after each step
 def canonical(world: World) -> tuple[Any, ...]:
-    """Equal for worlds that differ by the ranks of ballots, or by messages that can't arrive."""
+    """Return a key that ignores ballot numbers beyond their rank, and undeliverable messages."""
     messages = {e for e in world.network.heads() if unreachable(world, e) is None}
     rank = {n: i for i, n in enumerate(_in_use(world), start=1)}
 
@@ -54,8 +54,9 @@ def canonical(world: World) -> tuple[Any, ...]:
 
 
 def shifted(world: World, period: int) -> tuple[Any, ...]:
-    """Equal for worlds without clocks whose nodes and messages differ only in that all ranked
-    numbers are higher by the same multiple of `period`.  Unlike ranks, this keeps their gaps."""
+    """Return a key for an untimed world that ignores a shift of all ranked numbers by a multiple of
+    `period`. Unlike ranks, this preserves the gaps between them.
+    """
     flying = sorted(world.network, key=lambda e: (e.src, e.dst))
     parts = [*world.nodes.values(), *(e.message for e in flying), *(t for _, t in world.timers)]
     lowest = min((n for part in parts for n in _ranked_in(part)), default=1)
@@ -75,14 +76,14 @@ def shifted(world: World, period: int) -> tuple[Any, ...]:
 
 
 def overtaking(before: World, after: World) -> bool:
-    """Has a ballot come closer to the next one above it?  Of two worlds with the same ranks."""
+    """Return whether a ballot has gained on the next higher one. The ranks must be equal."""
     pairs = zip(pairwise(_in_use(before)), pairwise(_in_use(after)), strict=True)
     return any(high - low > above - below for (low, high), (below, above) in pairs)
 
 
 @lru_cache(maxsize=4096)
 def _in_use(world: World) -> tuple[int, ...]:
-    """The numbers that are ranked, each once, in their order."""
+    """Return the distinct ranked numbers in the world, in ascending order."""
     messages = (e.message for e in world.network.heads() if unreachable(world, e) is None)
     parts = [*world.nodes.values(), *messages, *(timer for _, timer in world.timers)]
     return tuple(sorted({n for part in parts for n in _ranked_in(part)}))
@@ -90,13 +91,13 @@ def _in_use(world: World) -> tuple[int, ...]:
 
 @lru_cache(maxsize=4096)  # a step changes one node, and leaves most messages as they are
 def _ranked_in(part: Any) -> frozenset[int]:
-    """The numbers in a node, a message or a timer that are ranked."""
+    """Return the ranked numbers in a node, message or timer."""
     return frozenset(n for n in _numbers(part, type(part)) if n > 0)
 
 
 @lru_cache(maxsize=4096)
 def _seen_from(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
-    """A node, a message or a timer, with ranks for numbers and spans for moments."""
+    """Replace the numbers in a node, message or timer by ranks, and its times by offsets."""
     rank = dict(ranks)
 
     def called(value: Any, kind: Any) -> Any:
@@ -108,13 +109,13 @@ def _seen_from(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> A
 
 
 def _wait(world: World, pid: Pid, timer: Timer) -> Instant | None:
-    """How long until the timer is due, by its node's clock; where there is time."""
+    """Return the local time until the timer is due, or None in an untimed model."""
     time = world.time
     return max(time.due[pid, timer] - time.local(pid), Instant(0)) if time else None
 
 
 def _hints(kind: type[Any]) -> tuple[tuple[str, Any], ...]:
-    """The fields of a record or a role, with their types; () for a type that has none."""
+    """Return the (name, type) pairs of a record's or role's fields; () for other types."""
     known: Any = kind  # mypy takes the hash of a value for that of its class
     return _hints_of(known)
 
@@ -137,7 +138,7 @@ def _numbers(value: Any, kind: Any) -> Iterator[int]:
 
 
 def _parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
-    """The parts of a value, each with the type that the type of the whole gives it."""
+    """Yield the components of a value, each with its declared type."""
     if get_origin(kind) is Annotated:
         kind = get_args(kind)[0]
     args = get_args(kind)
@@ -181,7 +182,7 @@ def _is_time(kind: Any) -> bool:
 
 
 def _arm(value: Any, kind: Any) -> Any:
-    """The alternative of a union that the value belongs to."""
+    """Return the member of a union type that the value belongs to."""
     if get_origin(kind) not in (Union, UnionType):
         return kind
     return next((arm for arm in get_args(kind) if _fits(value, arm)), Any)

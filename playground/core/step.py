@@ -1,4 +1,4 @@
-"""`step(world, action)` is the only way a world comes from another."""
+"""The step function: `step(world, action)` defines the semantics of every action."""
 
 from __future__ import annotations
 
@@ -79,13 +79,13 @@ from playground.values import Map, Record, replace
 
 
 class Step(Record):
-    """A world, and the steps of nodes that led to it, one for each reaction."""
+    """The result of an action: the new world, and a record of what happened."""
 
     world: World
     node_steps: tuple[NodeStep, ...] = ()
-    sent: tuple[Envelope, ...] = ()  # put on its way, in order, also if it was lost at once
-    lost: tuple[Envelope, ...] = ()  # what a cut that drops swallowed
-    rejected: Envelope | None = None  # its receiver saw that its tag was bad
+    sent: tuple[Envelope, ...] = ()  # in order, including those that were lost immediately
+    lost: tuple[Envelope, ...] = ()  # dropped by a partition, or addressed to a crashed node
+    rejected: Envelope | None = None  # failed authentication at the receiver
     discarded: tuple[Discarded, ...] = ()
 
 
@@ -94,7 +94,7 @@ def begin(
     model: Model = Model(),
     observed: Iterable[Observation[Any]] = (),
 ) -> World:
-    """The world in which every node has just started."""
+    """Return the initial world, in which every node has just started."""
     return started(nodes, model, observed).world
 
 
@@ -121,12 +121,12 @@ def started(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[
 
 
 def step(world: World, action: Action) -> World:
-    """The world after `action`.  Raises NotEnabled, or HandlerFailed; `world` stays as it is."""
+    """Return the world after `action`. Raises NotEnabled or HandlerFailed."""
     return perform(world, action).world
 
 
 def perform(world: World, action: Action) -> Step:
-    """Like `step`, and tells what happened."""
+    """Apply `action` like `step`, and also return a record of what happened."""
     match action:
         case Deliver(envelope):
             return _deliver(world, envelope)
@@ -180,8 +180,9 @@ def perform(world: World, action: Action) -> Step:
 
 
 def _tick(world: World) -> Step:
-    """Every node that is up hears that the round is over.  What was for nodes that are down is lost
-    then; what else is still on its way is late."""
+    """End the round at every running node. Messages to crashed nodes are lost; any other message
+    still in flight is late.
+    """
     if world.rules.model.timing != "rounds":
         raise NotEnabled(f"there are no rounds to end: timing is {world.rules.model.timing}")
     require_decided(world, *world.rules.pids)
@@ -199,7 +200,7 @@ def _tick(world: World) -> Step:
 
 
 def _elapse(world: World, by: Instant) -> Step:
-    """Where delays are bounded, what should have come by then to a node that is down is lost."""
+    """Advance time. With bounded delays, overdue messages to crashed nodes are lost."""
     time, delay = time_of(world).advance(by), world.rules.model.delay
     require_decided(world, *world.rules.pids)
     lost: tuple[Envelope, ...] = ()
@@ -222,13 +223,13 @@ def _deliver(world: World, envelope: Envelope) -> Step:
 
 def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> Step:
     call = call_for(world.nodes[pid], event, *src, path=path)
-    if call is None:  # nothing to do with this role: ignored
+    if call is None:  # the role has no handler for this event
         return Step(world)
     return _run(world, pid, event, call)
 
 
 def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
-    """One atomic step of a node: the handler, then what it sent to itself."""
+    """Run one atomic step of a node: the handler, then its messages to itself."""
     before = world.nodes[pid]
     if pid in world.fuses:
         return _burn(world, pid, event, call)
@@ -249,15 +250,15 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
 
 
 def _takes(node: Role, asked: Input) -> Path:
-    """The path to the highest layer that takes this input."""
+    """Return the path to the highest layer that handles this input."""
     path = taker(node, type(asked))
     if path is not None:
         return path
-    raise NotEnabled(f"{node.pid} is {_a(node)}, which takes no {type(asked).__name__}")
+    raise NotEnabled(f"{node.pid} is {_a(node)}, which does not accept {type(asked).__name__}")
 
 
 def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
-    """Carry out the effects, in order, and let the observers look."""
+    """Apply the effects in order, and update the observations."""
     network, timers, time = world.network, world.timers, world.time
     choosing, graph = world.choosing, world.rules.model.graph
     sent, lost = [], []
@@ -280,7 +281,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 else:
                     try:
                         network = network.put(envelope)
-                    except TypeError as error:  # a list in a message, which could change unseen
+                    except TypeError as error:  # the message holds a mutable value
                         raise HandlerFailed(pid, node_step.event, error) from error
             elif isinstance(effect, SetTimer):
                 timers |= {(pid, effect.timer)}
@@ -315,7 +316,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
 
 
 def _signed(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
-    """The signatures that these steps have sent: those in messages, and under signed messages."""
+    """Return the signatures that these steps sent, both inside messages and on them."""
     sends = [(h.pid, m) for h in node_steps for e in h.effects if (m := said(e)) is not None]
     different = {id(message): message for _, message in sends}.values()  # one for all receivers
     inside = {s for message in different for s in needed(message, auth, frozenset())}
@@ -324,7 +325,7 @@ def _signed(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
 
 
 def observe(world: WorldView, node_steps: list[NodeStep]) -> tuple[Any, ...]:
-    """What the observers have seen then: the same tuple, if there is nothing new to see."""
+    """Return the observations after these steps; the identical tuple if none has changed."""
     ghosts = world.ghosts
     for i, observation in enumerate(world.rules.observed):
         facts = ghosts[i]
@@ -336,7 +337,7 @@ def observe(world: WorldView, node_steps: list[NodeStep]) -> tuple[Any, ...]:
 
 
 def _burn(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
-    """The node performs only the first effects of its step, and is down then."""
+    """Run a step up to the node's crash point, then crash the node."""
     left = world.fuses[pid]
     unlit = replace(world, fuses=world.fuses.without(pid))
     whole = _run(unlit, pid, event, call)
@@ -356,7 +357,7 @@ def _burn(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
 
 
 def _down(world: World, pid: Pid, node: Role) -> World:
-    """The node has crashed, and histories hear of it."""
+    """Crash the node, and record the crash in traces."""
     last = NodeStep(pid, Crashed(), node, node, ())
     return replace(crashed(world, pid, node), ghosts=observe(world, [last]))
 

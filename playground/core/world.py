@@ -1,4 +1,4 @@
-"""A world: the whole system at one moment, as a value."""
+"""The world: an immutable snapshot of the whole system."""
 
 from __future__ import annotations
 
@@ -16,27 +16,27 @@ R = TypeVar("R", bound=Role)
 
 
 class Rules(Record, cache_hash=True):
-    """What stays the same in all worlds of a run."""
+    """The configuration that all worlds of a run share."""
 
     model: Model
     pids: tuple[Pid, ...]  # in the order of setup
     observed: tuple[Observation[Any], ...]
-    memory: frozenset[Pid] = frozenset()  # the nodes that are memory
+    memory: frozenset[Pid] = frozenset()  # the shared memory nodes
 
     def accesses(self, envelope: Envelope) -> bool:
-        """Is it an access to memory, and no message?"""
+        """Return whether the envelope is a shared memory access rather than a message."""
         return bool(self.memory) and not self.memory.isdisjoint((envelope.src, envelope.dst))
 
 
 class Program(Record):
-    """What a client will still be asked; busy: it has no answer yet to what it was asked last."""
+    """A client's remaining inputs. `busy` is true while its last input is unanswered."""
 
     inputs: tuple[Input, ...]
     busy: bool = False
 
 
 class WorldView:
-    """All of a world but its network: what a property may look at, and a schedule."""
+    """A world without its network, as properties and schedules read it."""
 
     __slots__ = ()
 
@@ -83,12 +83,12 @@ class WorldView:
         return events
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """Only a World can say it."""
-        raise NotImplementedError("its network is not at hand")
+        """Return the messages in flight. Only subclasses with a network implement this."""
+        raise NotImplementedError("this view has no network")
 
 
 def moving(observed: Iterable[Observation[Any]]) -> list[int]:
-    """Which of them are about messages in flight."""
+    """Return the indices of the observations of messages in flight."""
     return [i for i, o in enumerate(observed) if isinstance(o, InFlight)]
 
 
@@ -99,14 +99,14 @@ class World(WorldView, Record, cache_hash=True):
     timers: frozenset[tuple[Pid, Timer]] = frozenset()
     down: frozenset[Pid] = frozenset()
     cuts: frozenset[Link] = frozenset()
-    fuses: Map[Pid, int] = Map()  # nodes that will crash after so many effects of their next event
-    ghosts: tuple[Any, ...] = ()  # what was seen, for each of rules.observed
+    fuses: Map[Pid, int] = Map()  # by node: effects of its next step before it crashes
+    ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
     corrupt: frozenset[Pid] = frozenset()
     time: Time | None = None  # in timed worlds only
     spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
-    choosing: frozenset[Pid] = frozenset()  # nodes that do nothing else before they have chosen
+    choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice
     programs: Map[Pid, Program] = Map()
-    tampered: bool = False  # a message was forged or edited, or a node follows a lying strategy
+    tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         kind = messages.kind

@@ -99,7 +99,7 @@ def cut(session: Session, values: Values) -> Form:
 def advance(session: Session, values: Values) -> Form:
     """Real time passes, by default until the next timer is due."""
     if session.world.time is None:
-        raise BadInput(f"there is no time here: timing is {session.world.rules.model.timing}")
+        raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     by = session.world.time.next()
     field = free("by", "by", values.get("by", text(by or 1)), "10, 0.5 or 1/3", _amount)
     return Form("let time pass", (field,), lambda v: f"advance {v.get('by', '').strip()}")

@@ -1,17 +1,17 @@
-"""The vocabulary that protocol files are written in.  It is all they may import.
+"""The vocabulary of protocol files, and the only part of the playground that they may import.
 
-A protocol is a module: a docstring (promise, source, failure model), a table of messages, roles in
-the order in which messages flow, and then
+A protocol is a module with a docstring (promise, source, failure model), its messages, its roles in
+the order in which messages flow, and these definitions:
 
-    setup(...)       the nodes; its parameters are the protocol's sizes and options
-    model(nodes)     what the theory assumes of links, crashes and keys
-    workload(nodes)  what to ask of whom for one failure-free decision
-    properties       functions under `@always`, `@eventually` or `@between`, or those of a problem
-                     (`playground.protocol.consensus`, `playground.protocol.commit`)
-    showpieces       functions under `@showpiece`: what is worth bringing about, if there is any
-    measures         functions under `@measure`: numbers that tell how a run went
+    setup(...)       returns the nodes; its parameters are the protocol's sizes and options
+    model(nodes)     returns the assumptions about links, crashes and keys
+    workload(nodes)  returns the inputs for one failure-free decision
+    properties       functions under `@always`, `@eventually` or `@between`, or imported from a
+                     problem module (`playground.protocol.consensus`, for example)
+    showpieces       optional functions under `@showpiece`: states worth demonstrating
+    measures         optional functions under `@measure`: metrics of a run
 
-Known bugs live beside it, in `<name>_wrong.py`, as subclasses under `@breaks(...)`.
+Known bugs are subclasses under `@breaks(...)`, in a file `<name>_wrong.py` beside the protocol.
 """
 
 from playground.protocol.crypto import Digest as Digest

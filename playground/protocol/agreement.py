@@ -1,8 +1,9 @@
-"""Two more problems of generals, some of whom are traitors: consensus (C), in which everybody
-proposes a value, and interactive consistency (IC), in which everybody learns what all propose.
+"""Byzantine consensus and interactive consistency.
 
-With the problem of the Byzantine generals (BG, see `byzantine`) these are three forms of one
-problem: who can solve one of them can solve all.  The properties speak of loyal generals alone.
+In consensus (C), every general proposes a value and the loyal generals decide on one. In
+interactive consistency (IC), they agree on the vector of all proposals. Both are equivalent to the
+Byzantine generals problem (BG, see `byzantine`): a solution to one solves all three. The properties
+constrain loyal generals only.
 
 Source  Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980).
 """
@@ -25,7 +26,7 @@ from playground.values import Map
 
 
 class Learned(Decision):
-    """What each general proposes, as far as one can know."""
+    """The vector of proposals that a general has learned, with one entry per general."""
 
     values: Map[Pid, Value]
 
@@ -34,16 +35,16 @@ label_as(Learned, lambda learned: str(as_list(learned.values.values())))
 
 
 def order(value: str) -> Value:
-    """What a value comes to; nonsense is taken for RETREAT."""
+    """Return the order that a value stands for; any invalid value counts as RETREAT."""
     return ATTACK if value == ATTACK else RETREAT
 
 
 class Proposer(Role):
-    """Takes part in interactive consistency."""
+    """A general that takes part in interactive consistency."""
 
     @property
     def proposed(self) -> Value | None:
-        """What it has proposed before the first round; later it is too late."""
+        """The value proposed before the first round; later proposals are ignored."""
         return None
 
 
@@ -52,28 +53,28 @@ vectors = outputs(Learned, inner=False)
 
 
 def loyal(system: System) -> set[Pid]:
-    """Whoever is down counts as a traitor, who might have kept silent as well."""
+    """Return the loyal generals. A crashed general counts as a traitor that stays silent."""
     return {g.pid for g in system.correct(Role)} & {g.pid for g in system.up(Role)}
 
 
 def proposed(system: System) -> dict[Pid, Value]:
-    """What the loyal generals propose.  Among layers of one general, the upper one knows."""
+    """Return each loyal general's proposal, taken from its topmost `Proposer` layer."""
     first: dict[Pid, Value | None] = {}
     for general in system.all(Proposer):
         first.setdefault(general.pid, general.proposed)
     return {pid: value for pid, value in first.items() if value and pid in loyal(system)}
 
 
-@always("C1", sees=[decisions], needs=LOCK_STEP)
+@always("C1", sees=[decisions], needs=LOCK_STEP, label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two loyal generals decide differently."""
     told = sorted((pid, d.value) for pid, d in system.seen(decisions) if pid in loyal(system))
     return at_most_one("decided", told)
 
 
-@always("C2", sees=[decisions], needs=LOCK_STEP)
+@always("C2", sees=[decisions], needs=LOCK_STEP, label="Validity")
 def unanimity(system: System) -> Verdict:
-    """If all loyal generals propose the same, they decide that."""
+    """If all loyal generals propose the same value, they decide that value."""
     values = proposed(system)
     if len({*values.values()}) == 1 and {*values} == loyal(system):
         [value] = {*values.values()}
@@ -83,16 +84,16 @@ def unanimity(system: System) -> Verdict:
     return True
 
 
-@always("V1", sees=[vectors], needs=LOCK_STEP)
+@always("V1", sees=[vectors], needs=LOCK_STEP, label="Vector Agreement")
 def one_vector(system: System) -> Verdict:
-    """All loyal generals learn the same."""
+    """All loyal generals learn the same vector."""
     told = ((pid, str(v.values)) for pid, v in system.seen(vectors) if pid in loyal(system))
     return at_most_one("learned", sorted(told))
 
 
-@always("V2", sees=[vectors], needs=LOCK_STEP)
+@always("V2", sees=[vectors], needs=LOCK_STEP, label="Vector Validity")
 def truth(system: System) -> Verdict:
-    """Of each loyal general, the others learn what it proposes."""
+    """Every loyal general's vector holds the actual proposal of each loyal general."""
     for pid, vector in sorted(system.seen(vectors), key=repr):
         for other, value in proposed(system).items():
             if pid in loyal(system) and vector.values.get(other) != value:
@@ -101,21 +102,21 @@ def truth(system: System) -> Verdict:
     return True
 
 
-@eventually(sees=[decisions], lasting=False)
+@eventually(sees=[decisions], lasting=False, label="Termination")
 def decided(system: System) -> Verdict:
     """Every loyal general has decided."""
     return loyal(system) <= {pid for pid, _ in system.seen(decisions)}
 
 
-@eventually(sees=[vectors], lasting=False)
+@eventually(sees=[vectors], lasting=False, label="Vector Termination")
 def learned(system: System) -> Verdict:
-    """Every loyal general has learned what the others propose."""
+    """Every loyal general has learned a vector of proposals."""
     return loyal(system) <= {pid for pid, _ in system.seen(vectors)}
 
 
 @picture(sees=[vectors])
 def knowledge(system: System) -> Table:
-    """What each general has learned of each."""
+    """The vector of proposals that each general has learned."""
     told = dict(sorted(system.seen(vectors), key=repr))
     about = sorted({of for vector in told.values() for of in vector.values})
     rows = [[pid, *_marked(vector.values.get(of) for of in about)] for pid, vector in told.items()]

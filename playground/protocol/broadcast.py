@@ -1,13 +1,13 @@
-"""The problem of broadcast: which messages a process has to deliver, and in what order.
+"""Broadcast: which messages a process must deliver, and in what order.
 
-Every process may broadcast messages to all, itself included, and delivers those of all.  The
-weakest broadcast promises integrity and validity.  A reliable one adds agreement, and an ordered
-one adds fifo, causal or total order.
+Any process may broadcast a message to all processes, including itself. Best-effort broadcast
+guarantees integrity and validity. Reliable broadcast adds agreement, and ordered broadcast adds
+FIFO, causal or total order.
 
-The properties judge what each process was asked to broadcast and what it delivered, so they hold or
-break alike for every protocol that solves the problem.  Plain agreement speaks of processes that
-are up.  Uniform properties also count what a process delivered before it crashed: it may have acted
-on it, and paid out money.
+The properties depend only on the broadcasts and deliveries of each process, so they apply to any
+broadcast protocol. Non-uniform properties constrain only processes that are up. Uniform properties
+also count what a process delivered before it crashed, because it may already have acted on the
+message, for example by paying out money.
 
 Source  Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994).
 """
@@ -30,19 +30,19 @@ from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role, stack
 
 Payload = Any
-"""Whatever the layer above wants to tell all."""
+"""The application data in a broadcast."""
 
 
 @carries("m")
 class Broadcast(Input):
-    """Tell everybody."""
+    """Broadcast a message to all processes."""
 
     m: Payload
 
 
 @answers(Broadcast, text="delivered", same="m", anywhere=True)
 class Delivered(Decision):
-    """The message may be acted upon."""
+    """The process has delivered a message to the application."""
 
     m: Payload
     sender: Pid
@@ -52,28 +52,28 @@ label_as(Delivered, "{m} · from {sender}")
 
 
 class Broadcaster(Role):
-    """A process that tells the layers above it whether its broadcast is uniform."""
+    """A process that reports to the layers above it whether its broadcast is uniform."""
 
     def is_uniform(self) -> bool:
-        """Do its deliveries bind the others even if it crashes?"""
+        """Return whether the others must deliver what this process delivers, even if it crashes."""
         return False
 
 
 def all_uniform(nodes: Iterable[Role]) -> bool:
-    """Is every `Broadcaster` among these nodes and their layers uniform?"""
+    """Return whether every `Broadcaster` among these nodes and their layers is uniform."""
     parts = (part for node in nodes for _, part in stack(node))
     return all(part.is_uniform() for part in parts if isinstance(part, Broadcaster))
 
 
 history = traces(Broadcast, Delivered)
-"""What each process has broadcast and delivered, in its own order."""
+"""The broadcasts and deliveries of each process, in local order."""
 
 CRASH_STOP = TRUST | {"crash-stop"}
-"""A process that comes back from a crash may have forgotten what it has delivered."""
+"""The usual assumptions plus crash-stop, since a recovered process may forget its deliveries."""
 
 
 class Copy(NamedTuple):
-    """A message; `nth` tells apart those of one sender with the same words."""
+    """A broadcast message; `nth` distinguishes equal payloads from the same sender."""
 
     sender: Pid
     m: Payload
@@ -84,14 +84,14 @@ class Copy(NamedTuple):
 
 
 class Log(NamedTuple):
-    """What one process did.
+    """The broadcasts and deliveries of one process.
 
     delivered  its deliveries, in order
-    knew       for each of its broadcasts, all that it had broadcast or delivered by then
+    knew       for each of its broadcasts, the messages it had broadcast or delivered before
     """
 
     delivered: tuple[Copy, ...] = ()
-    knew: dict[Copy, tuple[Copy, ...]] = {}  # noqa: RUF012 - nobody changes it
+    knew: dict[Copy, tuple[Copy, ...]] = {}  # noqa: RUF012 - never mutated
 
 
 @lru_cache(maxsize=10_000)
@@ -113,7 +113,7 @@ def _log(pid: Pid, events: tuple[Event, ...]) -> Log:
 
 
 def read(system: System) -> dict[Pid, Log]:
-    """The log of each process that has broadcast or delivered anything."""
+    """Return the log of each process that has broadcast or delivered a message."""
     events: dict[Pid, list[Event]] = {}
     for pid, event in system.told(history):
         events.setdefault(pid, []).append(event)
@@ -122,7 +122,7 @@ def read(system: System) -> dict[Pid, Log]:
 
 @picture(sees=[history])
 def deliveries(system: System) -> Table:
-    """What each process has delivered, in order."""
+    """The messages that each process has delivered, in order."""
     places: dict[str, set[Copy]] = {}
     cells: dict[tuple[Pid, str], Copy] = {}
     for pid, log in read(system).items():
@@ -135,11 +135,11 @@ def deliveries(system: System) -> Table:
     }
     processes = dict.fromkeys(p.pid for p in system.all(Role))  # each once, however many layers
     split = next((place for place, copies in places.items() if len(copies) > 1), None)
-    note = Cell(f"they first differ at place {split}", "warn") if split else ""
+    note = Cell(f"the orders first differ at position {split}", "warn") if split else ""
     return of_nodes(system, grid("delivered", processes, places, marked, note))
 
 
-@always(sees=[history], needs=CRASH_STOP)
+@always(sees=[history], needs=CRASH_STOP, label="Integrity")
 def integrity(system: System) -> Verdict:
     """Every process delivers a message at most once, and only if its sender has broadcast it."""
     every = read(system)
@@ -152,21 +152,22 @@ def integrity(system: System) -> Verdict:
     return True
 
 
-@always(sees=[history], needs=CRASH_STOP)
+@always(sees=[history], needs=CRASH_STOP, label="FIFO Order")
 def fifo(system: System) -> Verdict:
-    """No process delivers a message before an earlier one of the same sender."""
+    """No process delivers a message before an earlier message from the same sender."""
     return _in_order(system, lambda before, m: before.sender == m.sender)
 
 
-@always(sees=[history], needs=CRASH_STOP)
+@always(sees=[history], needs=CRASH_STOP, label="Causal Order")
 def causal(system: System) -> Verdict:
-    """No process delivers a message before those that its sender had broadcast or delivered when it
-    broadcast it."""
+    """No process delivers a message before its causal predecessors.
+    These are the messages that its sender had broadcast or delivered before broadcasting it.
+    """
     return _in_order(system, lambda before, m: True)
 
 
 def _in_order(system: System, counts: Callable[[Copy, Copy], bool]) -> Verdict:
-    """Is every message delivered after those that its sender knew, as far as they count?"""
+    """Check that every message is delivered after those predecessors that `counts` selects."""
     every = read(system)
     causes = {m: known for log in every.values() for m, known in log.knew.items()}
     for pid, log in every.items():
@@ -174,12 +175,12 @@ def _in_order(system: System, counts: Callable[[Copy, Copy], bool]) -> Verdict:
         for m in log.delivered:
             missed = [c for c in causes.get(m, ()) if counts(c, m) and c not in done]
             if missed:
-                return Clash(f"{pid} delivered {m} before {missed[0]}, which {m.sender} knew")
+                return Clash(f"{pid} delivered {m} before its predecessor {missed[0]}")
             done.add(m)
     return True
 
 
-@always(sees=[history], needs=CRASH_STOP)
+@always(sees=[history], needs=CRASH_STOP, label="Total Order")
 def total_order(system: System) -> Verdict:
     """No two processes that are up deliver the same two messages in different orders."""
     up = {p.pid for p in system.up(Role)}
@@ -190,44 +191,43 @@ def total_order(system: System) -> Verdict:
         theirs = [copy for copy in other if copy in common]
         for a, b in zip(ours, theirs, strict=True):
             if a != b:
-                return Clash(f"{p} delivered {a} before {b}, and {q} {b} before {a}")
+                return Clash(f"{p} delivered {a} before {b}, but {q} delivered {b} before {a}")
     return True
 
 
-@always(sees=[history], needs=CRASH_STOP)
+@always(sees=[history], needs=CRASH_STOP, label="Uniform Total Order")
 def uniform_total_order(system: System) -> Verdict:
-    """Of any two processes, one has delivered the same messages in the same order as the other, and
-    perhaps more: none leaves out what another one had, not even if that one has crashed."""
+    """Of any two delivery sequences, one is a prefix of the other, even after a crash."""
     logs = [(pid, log.delivered) for pid, log in read(system).items()]
     for (p, one), (q, other) in combinations(logs, 2):
         for place, (a, b) in enumerate(zip(one, other, strict=False), start=1):
             if a != b:
-                return Clash(f"message {place} of {p} is {a}, and that of {q} is {b}")
+                return Clash(f"delivery {place} is {a} at {p}, but {b} at {q}")
     return True
 
 
-@eventually(sees=[history], lasting=False)
+@eventually(sees=[history], lasting=False, label="Validity")
 def validity(system: System) -> Verdict:
-    """Every process that is up has delivered what it has broadcast itself."""
+    """Every process that is up has delivered its own broadcasts."""
     every = read(system)
     up = [every[p.pid] for p in system.up(Role) if p.pid in every]
     return bool(every) and all({*log.knew} <= {*log.delivered} for log in up)
 
 
-@eventually(sees=[history], lasting=False)
+@eventually(sees=[history], lasting=False, label="Agreement")
 def agreement(system: System) -> Verdict:
-    """All processes that are up have delivered what any of them has."""
+    """If a process that is up has delivered a message, so has every process that is up."""
     return _all_have(system, {p.pid for p in system.up(Role)})
 
 
-@eventually(sees=[history], lasting=False)
+@eventually(sees=[history], lasting=False, label="Uniform Agreement")
 def uniform_agreement(system: System) -> Verdict:
-    """All processes that are up have delivered what any process has, even one that has crashed."""
+    """If any process, even a crashed one, has delivered a message, so has every running one."""
     return _all_have(system, {p.pid for p in system.all(Role)})
 
 
 def _all_have(system: System, counted: set[Pid]) -> bool:
-    """Have all processes that are up delivered what any of these has?"""
+    """Return whether all running processes have delivered what any process in `counted` has."""
     every = read(system)
     told = {copy for pid, log in every.items() if pid in counted for copy in log.delivered}
     up = [every.get(p.pid, Log()) for p in system.up(Role)]

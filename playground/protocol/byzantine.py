@@ -1,11 +1,12 @@
-"""The problem of the Byzantine generals: a commander's order must come to the same for all who are
-loyal, though some generals, perhaps the commander itself, are traitors.
+"""The Byzantine generals problem: all loyal generals must agree on the commander's order.
 
-A protocol derives its roles from `Commander` and `Lieutenant`.  The commander takes `Command`, and
-every general tells `Decided`; the commander decides by its own order.  The properties speak of what
-loyal generals told alone, so they hold or break alike for every protocol that solves the problem.
-There is no uniform form: nothing can be asked of what a traitor decides.  Whoever is down counts as
-a traitor, who might have kept silent as well.
+Some generals, possibly including the commander, are traitors. A protocol derives its roles from
+`Commander` and `Lieutenant`. The commander accepts `Command`, and every general outputs `Decided`;
+the commander decides on its own order.
+
+The properties depend only on the outputs of loyal generals, so they apply to any protocol for this
+problem. There is no uniform variant, because a traitor's decision cannot be constrained. A crashed
+general counts as a traitor that stays silent.
 """
 
 from __future__ import annotations
@@ -32,11 +33,11 @@ from playground.protocol.roles import Role
 
 Value = Literal["ATTACK", "RETREAT"]
 ATTACK: Value = "ATTACK"
-RETREAT: Value = "RETREAT"  # also what silence and nonsense are taken for
+RETREAT: Value = "RETREAT"  # also the default for a missing or invalid order
 
 
 class Command(Input):
-    """What the commander is to order."""
+    """Ask the commander to issue this order."""
 
     value: Value
 
@@ -47,30 +48,30 @@ class Decided(Decision):
 
 
 class Commander(Role):
-    """Gives the order."""
+    """The general that issues the order."""
 
 
 class Lieutenant(Role):
-    """Gets the order, and hears from the others what they got."""
+    """A general that receives the order and compares it with what the other lieutenants relay."""
 
 
 decisions = outputs(Decided, inner=False)
 
 
-@always("IC1", sees=[decisions], needs=LOCK_STEP)
+@always("IC1", sees=[decisions], needs=LOCK_STEP, label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two loyal lieutenants decide differently."""
     return _agree(system, Lieutenant)
 
 
-@always("IC2", sees=[decisions], needs=LOCK_STEP)
+@always("IC2", sees=[decisions], needs=LOCK_STEP, label="Validity")
 def validity(system: System) -> Verdict:
-    """If the commander is loyal, every loyal lieutenant obeys it."""
+    """If the commander is loyal, every loyal lieutenant obeys its order."""
     return _obey(system, Commander, Lieutenant)
 
 
 def among(commander: type[Role], lieutenant: type[Role]) -> tuple[Property, Property]:
-    """IC1 and IC2 of these roles alone, if they have other generals as layers."""
+    """Return IC1 and IC2 restricted to these roles, for generals that have others as layers."""
     return (
         replace(agreement, check=lambda system: _agree(system, lieutenant)),
         replace(validity, check=lambda system: _obey(system, commander, lieutenant)),
@@ -85,13 +86,13 @@ def _obey(system: System, commander: type[Role], lieutenant: type[Role]) -> Verd
     for _, order in _decided(system, commander):
         for pid, value in _decided(system, lieutenant):
             if value != order:
-                return Clash(f"the loyal commander ordered {order}, and {pid} decided {value}")
+                return Clash(f"the loyal commander ordered {order}, but {pid} decided {value}")
     return True
 
 
-@between(sees=[decisions], needs=LOCK_STEP)
+@between(sees=[decisions], needs=LOCK_STEP, label="Irrevocability")
 def irrevocable(before: System, after: System) -> Verdict:
-    """No loyal general decides twice in different ways."""
+    """No loyal general changes its decision."""
     decided = dict(_decided(before, Role))
     for pid, value in _decided(after, Role):
         if decided.get(pid, value) != value:
@@ -99,7 +100,7 @@ def irrevocable(before: System, after: System) -> Verdict:
     return True
 
 
-@eventually(sees=[decisions], lasting=False)
+@eventually(sees=[decisions], lasting=False, label="Termination")
 def decided(system: System) -> Verdict:
     """Every loyal general has decided."""
     done = {pid for pid, _ in system.seen(decisions)}
@@ -117,8 +118,8 @@ def _loyal(system: System, role: type[Role]) -> set[Pid]:
 
 @picture(sees=[decisions])
 def orders(system: System) -> Table:
-    """What each loyal general has decided."""
-    pids = dict.fromkeys(general.pid for general in system.all(Role))  # one may have layers
+    """The decision of each loyal general."""
+    pids = dict.fromkeys(general.pid for general in system.all(Role))  # a node may have layers
     traitors = pids.keys() - {general.pid for general in system.correct(Role)}
     told = sorted(system.seen(decisions), key=repr)
     cells: dict[tuple[str, Pid], object] = {("decided", pid): d.value for pid, d in told}

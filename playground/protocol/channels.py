@@ -1,7 +1,7 @@
-"""The problem of a channel: what a node is asked to bring to another one arrives there.
+"""The interface of a point-to-point channel.
 
-A protocol that solves it can carry others: `app: Role = layer(over="tcp")` sends all messages of
-`app` by the layer `tcp`, which takes `Transmit` and outputs `Arrived`.
+A protocol that implements it can carry other protocols: `app: Role = layer(over="tcp")` sends all
+messages of `app` through the layer `tcp`, which accepts `Transmit` and outputs `Arrived`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from playground.protocol.replies import answers
 
 
 class Transmit(Input):
-    """Bring this to a node."""
+    """Send a payload to a node."""
 
     to: Pid
     body: Any
@@ -23,14 +23,14 @@ class Transmit(Input):
 
 @answers(Transmit, text="arrived", same="body", anywhere=True)
 class Arrived(Output):
-    """This was sent by a node."""
+    """A payload from another node has arrived."""
 
     src: Pid
     body: Any
 
 
 class Parcel(Record):
-    """A message for one of several layers that a channel serves, or for a layer further down."""
+    """A message with the path of its layer, for a channel that serves several or nested layers."""
 
     path: Path
     message: Message
@@ -42,7 +42,7 @@ label_as(Parcel, "{message}")
 
 
 def said(effect: Effect) -> Any:
-    """What an effect sends, be it by a layer that carries it; None if it is nothing."""
+    """Return the message that an effect sends, directly or through a transport, or None."""
     if type(effect) is Send:
         return effect.message
     if type(effect) is Request and type(effect.input) is Transmit:
@@ -51,5 +51,5 @@ def said(effect: Effect) -> Any:
 
 
 def opened(body: Any) -> Any:
-    """What is in a parcel; a body without one is as it is."""
+    """Return the message inside a parcel, or the body itself if it is not a parcel."""
     return body.message if isinstance(body, Parcel) else body

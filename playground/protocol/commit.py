@@ -1,12 +1,12 @@
-"""The problem of atomic commit: all resource managers of a transaction commit it, or all abort it.
+"""Atomic commit: all resource managers of a transaction commit it, or all abort it.
 
-It differs from consensus by the veto: one "no" must abort, whatever the others want.  A resource
-manager that has voted "yes" has given its freedom away: it keeps its locks, and waits to be told.
+Unlike in consensus, every participant has a veto: a single "no" vote forces an abort. A resource
+manager that has voted "yes" can no longer decide alone; it holds its locks until it learns the
+outcome.
 
-A commit protocol derives its roles from `TransactionManager` and `ResourceManager`, which take
-these inputs as far as they apply.  Both tell `Decided`, and a resource manager also `Voted` and
-`Granted`.  The properties speak of what was told alone, so they hold or break alike for every such
-protocol.
+A commit protocol derives its roles from `TransactionManager` and `ResourceManager`, which accept
+the inputs below where they apply. Both output `Decided`; a resource manager also outputs `Voted`
+and `Granted`. The properties depend only on these outputs, so they apply to any commit protocol.
 """
 
 from __future__ import annotations
@@ -35,38 +35,38 @@ Outcome = Literal["commit", "abort"]
 
 
 class Begin(Input):
-    """Commit the transaction, please."""
+    """Start committing the transaction."""
 
 
 @no_reply
 class PrepareNow(Input):
-    """A deadline has come, or its work is done: it may prepare without being asked."""
+    """Prepare without being asked, because a deadline has passed or the work is done."""
 
 
 @no_reply
 class Refuse(Input):
-    """It can't commit its part, and will vote "no" when it is asked."""
+    """Make the resource manager vote "no" when it is asked to prepare."""
 
 
 @no_reply
 class ReadOnly(Input):
-    """It has nothing to commit, and nothing to undo: it does not mind the outcome."""
+    """Mark the resource manager as read-only: it has nothing to commit or undo."""
 
 
 @no_reply
 class LocalAbort(Input):
-    """It aborts on its own, which it may do as long as it has not voted "yes"."""
+    """Abort unilaterally, which a resource manager may do until it has voted "yes"."""
 
 
 @no_reply
 class Heuristic(Input, leaves="operator"):
-    """An operator is tired of waiting, and decides by hand."""
+    """Force an outcome by hand, as an operator does for a blocked transaction."""
 
     outcome: Outcome
 
 
 class Lock(Input):
-    """Another transaction asks for the locks that this one takes."""
+    """Request this transaction's locks on behalf of another transaction."""
 
     tx: str
 
@@ -82,17 +82,17 @@ class Decided(Decision):
 
 @answers(Lock, text="granted", same="tx")
 class Granted(Output):
-    """The locks were free: another transaction has them now, and sees what this one did."""
+    """Another transaction has acquired the locks, and can now see this transaction's effects."""
 
     tx: str
 
 
 class TransactionManager(Role):
-    """A node that may decide for all, by the rules of the protocol."""
+    """A node that may decide the outcome of the transaction: a coordinator."""
 
 
 class ResourceManager(Role):
-    """A node with a share in the transaction, and a vote on it."""
+    """A node that executes part of the transaction and votes on it: a participant."""
 
 
 votes = outputs(Voted)
@@ -100,18 +100,19 @@ decisions = outputs(Decided)
 grants = outputs(Granted)
 
 
-@always("AC.S1", sees=[decisions, votes])
+@always("AC.S1", sees=[decisions, votes], label="Uniform Agreement")
 def agreement(system: System) -> Verdict:
-    """No two nodes ever decide differently, also counting those that crash later.  Nodes that only
-    read leave before the decision, and don't count."""
+    """No two nodes decide differently, including nodes that crash later.
+    Read-only participants leave before the decision and do not count.
+    """
     readers = _voters(system, "readonly")
     facts = ((p, d.outcome) for p, d in system.seen(decisions) if p not in readers)
     return at_most_one("decided", facts)
 
 
-@always("AC.S2", sees=[decisions])
+@always("AC.S2", sees=[decisions], label="Irrevocability")
 def irrevocable(system: System) -> Verdict:
-    """Nobody decides twice in different ways."""
+    """No node changes its decision."""
     decided: dict[str, str] = {}
     for pid, decision in sorted(system.seen(decisions), key=repr):
         if decided.setdefault(pid, decision.outcome) != decision.outcome:
@@ -119,41 +120,42 @@ def irrevocable(system: System) -> Verdict:
     return True
 
 
-@always("AC.S3", sees=[decisions, votes])
+@always("AC.S3", sees=[decisions, votes], label="Commit Validity")
 def unanimity(system: System) -> Verdict:
-    """Somebody commits only if every resource manager has voted for it."""
+    """A node commits only if every resource manager has voted to commit."""
     commits = _deciders(system, "commit")
     missing = {rm.pid for rm in system.all(ResourceManager)}
     missing -= _voters(system, "yes") | _voters(system, "readonly")
     if commits and missing:
-        return Clash(f"{min(commits)} committed, {min(missing)} has not voted yes")
+        return Clash(f"{min(commits)} committed, but {min(missing)} has not voted yes")
     return True
 
 
-@between("AC.S4", sees=[decisions, grants, votes])
+@between("AC.S4", sees=[decisions, grants, votes], label="Isolation")
 def isolation(before: System, after: System) -> Verdict:
-    """From its "yes" to its decision, a resource manager gives its locks to nobody else."""
+    """A resource manager holds its locks from its "yes" vote until its decision."""
     bound = _voters(before, "yes") - {p for p, _ in after.seen(decisions)}
     for pid, granted in sorted(after.seen(grants) - before.seen(grants), key=repr):
         if pid in bound:
-            return Clash(f"{pid} is undecided, and gave its locks to {granted.tx}")
+            return Clash(f"{pid} released its locks to {granted.tx} while undecided")
     return True
 
 
-@always("AC.S5", sees=[decisions, votes])
+@always("AC.S5", sees=[decisions, votes], label="No Unilateral Abort")
 def no_unilateral_abort(system: System) -> Verdict:
-    """A node that has voted "yes" never aborts on its own: a manager has aborted, or a node that
-    has not voted "yes"."""
+    """A node that has voted "yes" never aborts unilaterally.
+    It aborts only after a transaction manager, or a node that has not voted "yes", has aborted.
+    """
     aborted = _deciders(system, "abort")
     managers = {tm.pid for tm in system.all(TransactionManager)}
     if aborted and aborted <= _voters(system, "yes") - managers:
-        return Clash(f"{min(aborted)} voted yes, and aborted by itself")
+        return Clash(f"{min(aborted)} voted yes and then aborted unilaterally")
     return True
 
 
-@eventually("AC.L3", "AC.L4", sees=[decisions, votes], lasting=False)
+@eventually("AC.L3", "AC.L4", sees=[decisions, votes], lasting=False, label="Termination")
 def decided(system: System) -> Verdict:
-    """Every resource manager that is up has decided, except for those that only read."""
+    """Every resource manager that is up has decided, unless it is read-only."""
     done = _voters(system, "readonly") | {p for p, _ in system.seen(decisions)}
     up = system.up(ResourceManager)
     return bool(up) and all(rm.pid in done for rm in up)
@@ -161,15 +163,15 @@ def decided(system: System) -> Verdict:
 
 @picture(sees=[votes, decisions, grants])
 def sites(system: System) -> Table:
-    """How each site voted, what it decided, and who has its locks."""
+    """Each site's vote, outcome and locks."""
     return site_table(system, {}, {})
 
 
 def site_table(
     system: System, disks: Mapping[Pid, str], waits: Mapping[Pid, Iterable[str]]
 ) -> Table:
-    """The same with what each site has on disk and whom it waits for, if a protocol says so."""
-    pids = dict.fromkeys(node.pid for node in system.all(Role))  # one may have several layers
+    """Return the `sites` table, extended by each site's disk contents and the nodes it awaits."""
+    pids = dict.fromkeys(node.pid for node in system.all(Role))  # a node may have layers
     down = crashed(system)
     cells: dict[tuple[Pid, str], object] = {(pid, "on disk"): disks[pid] for pid in disks}
     cells |= {(pid, "vote"): voted.vote for pid, voted in sorted(system.seen(votes), key=repr)}
@@ -189,7 +191,7 @@ IN_DOUBT = Cell("in doubt", "warn")
 
 
 def outcomes(system: System) -> dict[Pid, Cell]:
-    """For a picture: what each site has decided, or that it is in doubt."""
+    """Return a cell for each site that shows its decision, or that it is in doubt."""
     found = dict.fromkeys(_voters(system, "yes"), IN_DOUBT)
     agreed = agreement(system)
     for pid, _ in system.seen(decisions):
@@ -201,15 +203,14 @@ def outcomes(system: System) -> dict[Pid, Cell]:
 
 @showpiece(sees=[decisions, votes], crashes=1)
 def in_doubt(system: System) -> Verdict:
-    """All have voted yes and the manager is down: nobody may decide, and nobody may unlock."""
+    """All sites have voted yes and the coordinator is down, so no site can decide or unlock."""
     ready = {rm.pid for rm in system.all(ResourceManager)} <= _voters(system, "yes")
     return ready and not system.seen(decisions) and not system.up(TransactionManager)
 
 
 @showpiece(sees=[decisions, votes], crashes=1)
 def half_told(system: System) -> Verdict:
-    """The manager has crashed while it told the outcome: one site knows it, and another is still in
-    doubt."""
+    """The coordinator crashed while sending the outcome: one site knows it, another is in doubt."""
     sites = {rm.pid for rm in system.up(ResourceManager)} & _voters(system, "yes")
     know = sites & {pid for pid, _ in system.seen(decisions)}
     return bool(know) and know != sites and not system.up(TransactionManager)

@@ -1,8 +1,8 @@
-"""The problem of consensus: what is asked, what is told, and what must be true of it.
+"""Consensus: processes propose values, and all decide on one of them.
 
-The properties speak only of what was proposed and decided, so they hold or break alike for every
-protocol that solves the problem.  Agreement is uniform: it also counts those that decide and then
-crash.  Plain agreement speaks of correct processes only.
+The properties depend only on proposals and decisions, so they apply to any consensus protocol.
+`agreement` is uniform: it also counts processes that decide and then crash. `plain_agreement`
+constrains correct processes only.
 """
 
 from __future__ import annotations
@@ -43,34 +43,35 @@ proposals = inputs(Propose)
 decisions = outputs(Decided)
 
 
-@always(sees=[decisions])
+@always(sees=[decisions], label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two processes ever decide differently."""
     return at_most_one("decided", ((p, d.value) for p, d in system.seen(decisions)))
 
 
-@always(sees=[decisions])
+@always(sees=[decisions], label="Non-uniform Agreement")
 def plain_agreement(system: System) -> Verdict:
-    """No two correct processes decide differently.  A process that decides and then crashes does
-    not count."""
+    """No two correct processes decide differently.
+    A process that decides and then crashes does not count.
+    """
     correct = {p.pid for p in system.up(Role)} & {p.pid for p in system.correct(Role)}
     facts = ((p, d.value) for p, d in system.seen(decisions) if p in correct)
     return at_most_one("decided", facts)
 
 
-@always(sees=[decisions, proposals])
+@always(sees=[decisions, proposals], label="Validity")
 def validity(system: System) -> Verdict:
-    """Only a value that somebody proposed is decided."""
+    """Only a proposed value is decided."""
     proposed = {p.value for _, p in system.seen(proposals)}
     for pid, decided in sorted(system.seen(decisions), key=repr):
         if decided.value not in proposed:
-            return Clash(f"{pid} decided {decided.value}, which nobody proposed")
+            return Clash(f"{pid} decided {decided.value}, which was never proposed")
     return True
 
 
-@always(sees=[decisions])
+@always(sees=[decisions], label="Irrevocability")
 def irrevocable(system: System) -> Verdict:
-    """Nobody decides twice in different ways."""
+    """No process changes its decision."""
     decided: dict[str, str] = {}
     for pid, decision in sorted(system.seen(decisions), key=repr):
         if decided.setdefault(pid, decision.value) != decision.value:
@@ -80,7 +81,7 @@ def irrevocable(system: System) -> Verdict:
 
 @picture(sees=[proposals, decisions])
 def proposed_and_decided(system: System) -> Table:
-    """What each process proposed, and what it decided."""
+    """The proposal and the decision of each process."""
     asked, told = sorted(system.seen(proposals), key=repr), sorted(system.seen(decisions), key=repr)
     agreed = len({decided.value for _, decided in told}) == 1
     cells: dict[tuple[str, str], Any] = {("proposed", pid): p.value for pid, p in asked}
@@ -100,8 +101,10 @@ def ballot_table(
     commands: Iterable[tuple[Any, Value]],
     votes: Iterable[tuple[Pid, tuple[Any, Value]]],
 ) -> Table:
-    """Ballots against acceptors: their `answers` short of a vote, their votes, and the quorums.  If
-    a ballot has several values, which takes a bug or a forgery, each vote names its own."""
+    """Return a table of ballots by acceptors that shows votes, other `answers` and quorums.
+
+    If a bug or a forgery gives a ballot several values, each vote shows its own value.
+    """
     cast = sorted(votes, key=repr)
     quorums = _tallies([b for b, _ in {*promises}], [vote for _, vote in cast], len(acceptors))
     values: dict[Any, list[str]] = {}
@@ -124,10 +127,10 @@ CHOSEN = Cell("chosen", "good")
 
 
 def _tallies(promised: list[Any], accepted: list[tuple[Any, Value]], n: int) -> dict[Any, Cell]:
-    """How far each ballot has come, given the promises and the votes of n acceptors."""
+    """Return the quorum status of each ballot, given the promises and votes of n acceptors."""
     found = {ballot: Cell(f"{count}/{n}", "dim") for ballot, count in Counter(promised).items()}
     won = sorted(ballot for ballot, count in Counter(promised).items() if 2 * count > n)
-    found |= dict.fromkeys(won, Cell("outbid", "dim"))
+    found |= dict.fromkeys(won, Cell("preempted", "dim"))
     found |= {ballot: Cell(f"{promised.count(ballot)}/{n} leads", "strong") for ballot in won[-1:]}
     chosen = [vote for vote, count in Counter(accepted).items() if 2 * count > n]
     agreed = len({value for _, value in chosen}) == 1
@@ -136,9 +139,9 @@ def _tallies(promised: list[Any], accepted: list[tuple[Any, Value]], n: int) -> 
 
 
 def termination(*roles: type[Role]) -> Property:
-    """Every node of these roles that is up has decided."""
+    """Return the goal that every running node of these roles has decided."""
 
-    @eventually(sees=[decisions], lasting=False)
+    @eventually(sees=[decisions], lasting=False, label="Termination")
     def decided(system: System) -> Verdict:
         told = {pid for pid, _ in system.seen(decisions)}
         return all(node.pid in told for role in roles for node in system.up(role))

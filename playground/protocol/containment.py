@@ -92,7 +92,7 @@ def location(error: BaseException) -> str:
 
 
 def in_plain_words(error: BaseException) -> str:
-    """Explain an exception to someone who does not read Python, and give its line for authors."""
+    """Describe an exception for users who do not read Python, with its line for authors."""
     where = re.split(r"[/\\]", location(error))[-1]
     return f"{_reason(error)} ({where})" if where else _reason(error)
 

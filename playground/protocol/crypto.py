@@ -1,12 +1,13 @@
-"""Symbolic cryptography: a signature is a value that only the holder of the key can make.
+"""Symbolic cryptography: a signature is a value that only the holder of the key can create.
 
-Who receives a `Signed` may look at it, keep it and pass it on.  With auth "sig" the playground lets
-nobody make one in another's name, so there is nothing to verify but who signed what; with any other
-auth it is but a claim, which a liar can make up.
+The receiver of a `Signed` value may read, store and forward it. With auth "sig" the playground
+refuses to forge another node's signature, so a protocol only needs to check who signed what. With
+any other auth a signature is an unverified claim that a Byzantine node can fabricate.
 
-A `Tagged` carries an authenticator instead: a code for each receiver, made with the key that it
-shares with the author.  With auth "mac" or "sig" nobody else can make one; but each receiver can
-check its own code only, so who passes it on does not know whether others will believe it.
+A `Tagged` value carries an authenticator instead: one message authentication code (MAC) per
+receiver, computed with the key that the receiver shares with the author. With auth "mac" or "sig"
+no other node can create it. Each receiver can verify only its own MAC, so a node that forwards the
+value cannot know whether others will accept it.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from playground.protocol.events import Event, Pid
 from playground.protocol.model import Auth
 from playground.values import Map, parts_of, text
 
-if TYPE_CHECKING:  # `Signed` alone is one of anything
+if TYPE_CHECKING:  # a bare `Signed` means `Signed[Any]`
     from typing_extensions import TypeVar as _TypeVar
 
     B = _TypeVar("B", default=Any)
@@ -28,18 +29,18 @@ else:
     B = TypeVar("B")
 
 Digest = str
-"""The fingerprint of a value."""
+"""The hash of a value."""
 
 
 def digest(value: Any) -> Digest:
-    """A short name of a value that nobody finds another value for, such as `h3fa9c1e`."""
+    """Return a short hash of a value, such as `h3fa9c1e`, which is assumed to be collision-free."""
     return f"h{sha256(text(value).encode()).hexdigest()[:7]}"
 
 
 class Signed(Event, Generic[B]):
-    """`body`, signed by `by`.  The body may itself be signed: a chain of signatures.
+    """A `body` signed by the node `by`. A signed body forms a signature chain.
 
-    `proofs: frozenset[Signed[Prepare]]` says what they have signed.
+    The type parameter is the type of the body, as in `proofs: frozenset[Signed[Prepare]]`.
     """
 
     body: B
@@ -47,14 +48,16 @@ class Signed(Event, Generic[B]):
 
 
 class Tagged(Signed[Any]):
-    """`body`, with the codes of `by` for its receivers, of which those for `good` are right."""
+    """A `body` with an authenticator from `by`, whose MACs are valid for the nodes in `good`."""
 
     good: frozenset[Pid]
 
 
 def needed(value: Any, auth: Auth, keys: Set[Pid]) -> frozenset[Signed]:
-    """What somebody who holds these keys must have seen to make the value: signatures of others,
-    and each good code by itself.  The key of a code is its author's and its receiver's."""
+    """Return the signatures and MACs that a holder of `keys` must have seen to build the value.
+
+    Each MAC is listed separately. Both its author and its receiver hold its key.
+    """
     found: set[Signed] = set()
     for proof in signatures(value):
         if proof.by in keys:
@@ -68,14 +71,13 @@ def needed(value: Any, auth: Auth, keys: Set[Pid]) -> frozenset[Signed]:
 
 
 def seal(message: Event, by: Pid, auth: Auth) -> frozenset[Signed]:
-    """The signature of its sender under a whole message, with which anybody can pass it on."""
+    """Return the sender's signature on a whole message, which lets any node forward it."""
     return frozenset({Signed(message, by)} if auth == "sig" and type(message).signed else ())
 
 
 @lru_cache(maxsize=4096)  # a search delivers the same certificates again and again
 def unproved(value: Any, auth: Auth, reader: Pid) -> Pid | None:
-    """In whose name there is an authenticator without a good code for this reader; None if all that
-    is there is good."""
+    """Return the author of an authenticator with no valid MAC for `reader`, or None."""
     if auth not in ("mac", "sig"):
         return None
     tags = (proof for proof in signatures(value) if isinstance(proof, Tagged))
@@ -83,7 +85,7 @@ def unproved(value: Any, auth: Auth, reader: Pid) -> Pid | None:
 
 
 def signatures(value: Any) -> Iterator[Signed]:
-    """Every signature in a value, the outer ones before those that they enclose."""
+    """Yield every signature in a value, outermost first."""
     if isinstance(value, Signed):
         yield value
     match value:

@@ -1,19 +1,20 @@
-"""The problem of failure detection: who has crashed, and whom shall we follow?
+"""Failure detection and eventual leader election.
 
-A detector tells the layer above whom it suspects, whom it trusts again, and who leads.  It may be
-wrong; what it promises decides what can be built on it (Chandra and Toueg 1996):
+A failure detector outputs which processes it suspects, which it trusts again, and which is the
+leader. It may be wrong; its guarantees determine what can be built on it (Chandra and Toueg 1996):
 
-    complete             whoever has crashed is suspected by everybody who is up (the lecture calls
-                         this live)
-    accurate             nobody is suspected who has not crashed
-    eventually accurate  in the end nobody who is up is suspected
-    Omega                in the end everybody who is up follows the same leader, who is up
+    complete             every crashed process is suspected by every running process (also called
+                         live)
+    accurate             no process is suspected before it crashes
+    eventually accurate  eventually no running process is suspected
+    Omega                eventually all running processes follow the same running leader
 
-Accuracy is safety: one mistake breaks it for good.  The others are goals.  `satisfied` tells which
-of them the outputs of a run still satisfy, and so which classes of detectors it may come from.
+Accuracy is a safety property: one mistake violates it permanently. The others are liveness
+properties. `satisfied` returns the ones that the outputs of a run still satisfy, which determines
+the detector classes that could have produced the run.
 
-The user may be the detector: a protocol that takes `Accuse`, `Clear` or `Appoint` hears of it by
-`suspect p1 p2`, `trust p1 p2` and `leader * p1`.
+The user can act as the detector: a protocol that accepts `Accuse`, `Clear` or `Appoint` receives
+them from the commands `suspect p1 p2`, `trust p1 p2` and `leader * p1`.
 """
 
 from __future__ import annotations
@@ -33,88 +34,88 @@ from playground.protocol.showpieces import showpiece
 from playground.values import Map, Record
 
 Seq = Annotated[int, ranked]
-Sign = tuple[int, Seq]  # of life: which incarnation gave it, and which one it was of them
+Sign = tuple[int, Seq]  # a heartbeat: the sender's incarnation and sequence number
 
 PUNCTUAL: frozenset[Assumption] = TRUST | {"synchrony", "drift", "reliable links"}
-"""What must not be left if silence is to mean death."""
+"""The assumptions under which a missing heartbeat implies a crash."""
 
 
 class Suspect(Output):
-    """It seems to have crashed."""
+    """The detector suspects that a process has crashed."""
 
     who: Pid
 
 
 class Trust(Output):
-    """It was a mistake: it is there."""
+    """The detector withdraws a false suspicion."""
 
     who: Pid
 
 
 class Recovered(Output):
-    """It has been away, and is back."""
+    """The detector has noticed that a process crashed and recovered."""
 
     who: Pid
 
 
 class Leader(Output):
-    """Follow this one."""
+    """The detector names a new leader."""
 
     who: Pid
 
 
 class Oracle(Input):
-    """What the user, in the place of a detector, makes a process believe."""
+    """An input by which the user acts as the failure detector of a process."""
 
     who: Pid
 
 
 class Accuse(Oracle, label="suspect"):
-    """That this one has crashed."""
+    """Make the process suspect that another has crashed."""
 
 
 class Clear(Oracle, label="trust"):
-    """That it has not."""
+    """Make the process stop suspecting another."""
 
 
 class Appoint(Oracle, label="leader"):
-    """That this one leads."""
+    """Make the process follow this leader."""
 
 
 class Detector(Role):
-    """A process that says who has crashed, as far as it can tell.  A detector has the fields that
-    it needs of these."""
+    """A failure detector. A subclass overrides the properties that it needs with fields."""
 
     @property
     def incarnation(self) -> int:
-        """How often it has restarted."""
+        """The number of times this process has restarted."""
         return 0
 
     @property
     def last(self) -> Map[Pid, Sign]:
-        """The last sign of life that it had of each."""
+        """The latest heartbeat received from each process."""
         return Map()
 
     @property
     def suspected(self) -> frozenset[Pid]:
-        """Those that it takes for dead."""
+        """The processes that this one suspects."""
         return frozenset()
 
     @property
     def leader(self) -> Pid | None:
-        """Whom it follows."""
+        """The leader that this process follows."""
         return None
 
     def known(self, who: Pid) -> int:
-        """The incarnation in which it last heard of that process."""
+        """Return the latest incarnation of `who` that this process has heard from."""
         incarnation, _ = self.last.get(who, (0, 0))
         return incarnation
 
 
-@between(needs=PUNCTUAL)
+@between(needs=PUNCTUAL, label="Strong Accuracy")
 def accuracy(before: System, after: System) -> Verdict:
-    """Nobody is suspected who has not crashed since it was last heard from, and nobody is said to
-    be back who was not away."""
+    """No process is suspected unless it has crashed since it was last heard from.
+    Likewise, no process is reported as recovered unless it has restarted.
+    """
     restarts = {q.pid: q.incarnation for q in after.all(Detector)}
     up = {q.pid for q in after.up(Detector)}
     for old, new in zip(before.all(Detector), after.all(Detector), strict=True):
@@ -123,25 +124,25 @@ def accuracy(before: System, after: System) -> Verdict:
                 return Clash(f"{new.pid} suspects {who}, which is up")
         for who in new.last:
             if new.known(who) > restarts.get(who, 0):
-                return Clash(f"{new.pid} takes {who} for restarted, which it is not")
+                return Clash(f"{new.pid} wrongly believes that {who} has restarted")
     return True
 
 
-@between()
+@between(label="Heartbeat Freshness")
 def freshness(before: System, after: System) -> Verdict:
-    """Only something new is a sign of life: no copy of an old message counts."""
+    """Only a new heartbeat counts as evidence that a process is alive; a duplicate does not."""
     for old, new in zip(before.all(Detector), after.all(Detector), strict=True):
         for who, sign in old.last.items():
             was, now = who in old.suspected, who in new.suspected
             heard = new.last.get(who)
             if heard is not None and (heard < sign or (was and not now and heard == sign)):
-                return Clash(f"{new.pid} takes an old message of {who} for a sign of life")
+                return Clash(f"{new.pid} accepts a stale heartbeat from {who}")
     return True
 
 
 @picture()
 def suspicions(system: System) -> Table:
-    """What the process of each row thinks of the others; ✗ where it suspects one that is up."""
+    """Each row shows one process's view of the others; ✗ marks a false suspicion."""
     up = {p.pid for p in system.up(Detector)}
     pids = dict.fromkeys(p.pid for p in system.all(Detector))
     cells: dict[tuple[Pid, Pid], object] = {
@@ -156,42 +157,42 @@ def suspicions(system: System) -> Table:
         for who in p.suspected
     }
     cells |= {(p.pid, p.leader): "leads" for p in system.up(Detector) if p.leader}
-    return of_nodes(system, grid("thinks of", pids, pids, cells))
+    return of_nodes(system, grid("view of", pids, pids, cells))
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Strong Completeness")
 def completeness(system: System) -> Verdict:
-    """Everybody who is down is suspected by everybody who is up."""
+    """Every crashed process is suspected by every running process."""
     up = {p.pid for p in system.up(Detector)}
     down = {p.pid for p in system.all(Detector)} - up
     return all(down <= p.suspected for p in system.up(Detector))
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Eventual Strong Accuracy")
 def eventual_accuracy(system: System) -> Verdict:
-    """Nobody who is up is suspected by anybody who is up."""
+    """No running process suspects another running process."""
     up = {p.pid for p in system.up(Detector)}
     return not any(up & p.suspected for p in system.up(Detector))
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Recovery Detection")
 def acquaintance(system: System) -> Verdict:
-    """Everybody who is up has heard of everybody who is up, since it started last."""
+    """Every running process has heard from the current incarnation of every other running one."""
     up = system.up(Detector)
     return all(
         q.pid in p.last and p.known(q.pid) == q.incarnation for p in up for q in up if p != q
     )
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Eventual Leadership")
 def leadership(system: System) -> Verdict:
-    """Everybody who is up follows the same leader, who is up."""
+    """All running processes follow the same leader, and that leader is running."""
     up = system.up(Detector)
     leaders = {p.leader for p in up}
     return len(leaders) <= 1 and leaders <= {p.pid for p in up}
 
 
-# ---- what is worth seeing
+# ---- measures and showpieces
 
 
 retractions = trace(Trust)
@@ -199,37 +200,36 @@ retractions = trace(Trust)
 
 @measure(sees=[retractions])
 def mistakes(system: System) -> int:
-    """How often a process was suspected that was there all the time."""
+    """The number of false suspicions that were withdrawn."""
     return len(system.told(retractions))
 
 
 @showpiece(crashes=1)
 def found_out(system: System) -> Verdict:
-    """A process has crashed, and all that are up have noticed."""
+    """A process has crashed, and every running process suspects it."""
     up = system.up(Detector)
     return 0 < len(up) < len(system.all(Detector)) and completeness(system)
 
 
 @showpiece()
 def mistaken(system: System) -> Verdict:
-    """Dead, or only slow?  Somebody has waited in vain, and suspects a process that is up."""
+    """Crashed or only slow? A timeout expires, and a running process is falsely suspected."""
     return not eventual_accuracy(system)
 
 
 @showpiece(drops=1, leaves=["reliable links"])
 def misled(system: System) -> Verdict:
-    """A sign of life gets lost, though the model says that none does; so a process that is up is
-    suspected."""
+    """A heartbeat is lost, although the model assumes reliable links, causing a false suspicion."""
     return not eventual_accuracy(system)
 
 
 @showpiece()
 def two_leaders(system: System) -> Verdict:
-    """Two leaders at once: each of them follows itself."""
+    """Two processes consider themselves leader at the same time."""
     return sum(process.leader == process.pid for process in system.up(Detector)) > 1
 
 
-# ---- what the outputs of a run still satisfy
+# ---- detector classes that are consistent with a run
 
 Claim = Literal[
     "complete",
@@ -247,7 +247,7 @@ CLASSES: dict[str, frozenset[Claim]] = {
     "eventually strong": frozenset({"complete", "eventually weakly accurate"}),
     "Omega": frozenset({"Omega"}),
 }
-"""The classes of detectors by what they claim."""
+"""The properties that define each class of failure detector."""
 
 LETTERS = {
     "perfect": "P",
@@ -256,19 +256,22 @@ LETTERS = {
     "eventually strong": "◇S",
     "Omega": "Ω",
 }
-"""What papers call them."""
+"""The symbol of each class in the literature."""
 
 
 class Scene(Record):
-    """A moment of a run: who is up, and what was told since the last one, (process, output)."""
+    """One step of a run: the running processes, and the new (process, output) pairs."""
 
     up: frozenset[Pid]
     told: tuple[tuple[Pid, Output], ...] = ()
 
 
 def satisfied(run: Iterable[Scene]) -> frozenset[Claim]:
-    """The claims that the outputs of a run satisfy, if it goes on as it ends: those of safety as
-    long as no output has broken them, goals if they are reached at the end."""
+    """Return the detector properties that a run satisfies if its final state persists.
+
+    A safety property counts if no output has violated it, a liveness property if it holds at the
+    end.
+    """
     return heard(run).claims()
 
 
@@ -280,22 +283,22 @@ def heard(run: Iterable[Scene]) -> Opinions:
 
 
 class Opinions:
-    """What has been told, and what was wrong of it."""
+    """The suspicions and leaders output so far in a run, and the mistakes among them."""
 
     def __init__(self) -> None:
         self.up: frozenset[Pid] = frozenset()
         self.all: frozenset[Pid] = frozenset()
-        self.suspected: set[tuple[Pid, Pid]] = set()  # who suspects whom
+        self.suspected: set[tuple[Pid, Pid]] = set()  # (observer, suspect)
         self.leaders: dict[Pid, Pid] = {}
-        self.wronged: set[Pid] = set()  # suspected though they were up all the while
-        self._crashed: dict[Pid, set[Pid]] = {}  # those that were down since each trusted them last
+        self.wronged: set[Pid] = set()  # suspected without having crashed
+        self._crashed: dict[Pid, set[Pid]] = {}  # by observer: down since it last trusted them
 
     def copy(self) -> Opinions:
-        """One that goes its own way from here."""
+        """Return an independent copy."""
         return deepcopy(self)
 
     def classes(self) -> tuple[str, ...]:
-        """The classes whose claims all that was told still satisfies."""
+        """Return the detector classes that are consistent with the outputs so far."""
         claims = self.claims()
         return tuple(name for name, needed in CLASSES.items() if needed <= claims)
 
@@ -340,5 +343,5 @@ class Opinions:
 
 
 def classes(run: Iterable[Scene]) -> tuple[str, ...]:
-    """The classes of detectors whose claims the outputs of a run still satisfy."""
+    """Return the detector classes that are consistent with the outputs of a run."""
     return heard(run).classes()

@@ -1,4 +1,4 @@
-"""Diaries: the states that nodes went through, in order, for pictures of them over time."""
+"""Per-node state histories, for pictures that show nodes over time."""
 
 from __future__ import annotations
 
@@ -30,6 +30,8 @@ class _Diary(Trace[Any]):
 
 
 def diary(role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
-    """What `entry` says of a node of this role after each event: (pid, entry).  None is left out,
-    and so is what repeats the node's last entry."""
+    """Observe `(pid, entry(node, event))` after each event at a node of this role.
+
+    An entry that is None, or equal to the node's previous entry, is not recorded.
+    """
     return _Diary(role, entry=entry)

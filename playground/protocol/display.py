@@ -1,4 +1,4 @@
-"""The display vocabulary: what the screen shows of a role, a message or a value.
+"""The display vocabulary: how the screen shows a role, a message or a value.
 
     def __pane__(self) -> Pane:
         return Pane(
@@ -10,7 +10,7 @@
 
     label_as(AppendEntries, "term {term} · commit {commit}")
 
-Declarations belong to classes, so they are no part of a world and cannot affect a run.
+Declarations belong to classes, so they are not part of a world and cannot affect a run.
 """
 
 from __future__ import annotations
@@ -47,18 +47,18 @@ class Pane:
         self.rows = rows
 
     def plus(self, **rows: Any) -> Pane:
-        """A copy with rows added or replaced: `super().__pane__().plus(lease=self.until)`."""
+        """Return a copy with rows added or replaced, as in `super().__pane__().plus(lease=7)`."""
         pane = Pane(self.status, leads=self.leads)
         pane.rows = self.rows | rows
         return pane
 
     def only(self, *names: str) -> Pane:
-        """A copy with just these rows, in this order."""
+        """Return a copy with only these rows, in this order."""
         return Pane(self.status, leads=self.leads).plus(**{name: self.rows[name] for name in names})
 
 
 class OnDisk(Record):
-    """Gives the disk mark to a row that is not named after a stable field.
+    """A row value that gets the disk mark although the row is not named after a stable field.
 
     If `field` names the row's source, a subclass that makes that field volatile loses the mark.
     """
@@ -71,35 +71,35 @@ label_as(OnDisk, "{value}")
 
 
 def tally(votes: Sized | int, needed: int) -> str:
-    """Progress towards a quorum: "2/3", or "3/3 ✓" once it is reached."""
+    """Format progress towards a quorum: "2/3", or "3/3 ✓" once it is reached."""
     count = votes if isinstance(votes, int) else len(votes)
     return f"{count}/{needed}{' ✓' * (count >= needed)}"
 
 
 def expiry_label(expiry: Instant | None, now: Instant) -> str:
-    """The state of a lease: "until 12", "expired 12", or "" if there is none."""
+    """Format the state of a lease: "until 12", "expired 12", or "" if there is none."""
     if expiry is None:
         return ""
     return f"{'until' if now < expiry else 'expired'} {describe(expiry)}"
 
 
 def subscript(number: int) -> str:
-    """A term or version to attach to a value, as in A₇."""
+    """Format a term or version as a subscript, as in A₇."""
     return str(number).translate(_SUBSCRIPTS)
 
 
 def phrase(*parts: object) -> str:
-    """The non-empty strings among `parts` as one label: `phrase("term 7", stale and "stale")`."""
+    """Join the non-empty strings in `parts` into a label: `phrase("term 7", old and "stale")`."""
     return SEPARATOR.join(part for part in parts if isinstance(part, str) and part)
 
 
 def layer_pane(role: Role, name: str) -> Pane:
-    """The pane of one of the role's layers, for use in the role's own `__pane__`."""
+    """Return the pane of one of the role's layers, for use in the role's own `__pane__`."""
     return pane_of(getattr(role, name), getattr(role, "_clock", None))
 
 
 def pane_of(role: Role, clock: Instant | None = None) -> Pane:
-    """The declared pane of a role; the default if there is none or the declaration raises."""
+    """Return the role's declared pane, or the default if it has none or the declaration raises."""
     with suppress(Exception):  # forged messages can lead to states that no author has foreseen
         if (pane := declared_pane(role, clock)) is not None:
             return pane
@@ -107,7 +107,7 @@ def pane_of(role: Role, clock: Instant | None = None) -> Pane:
 
 
 def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
-    """The result of the role's `__pane__`, if it has one.  Raises what the declaration raises."""
+    """Call the role's `__pane__`, if it has one. Exceptions propagate."""
     declaration = getattr(type(role), "__pane__", None)
     if declaration is None:
         return None
@@ -120,7 +120,7 @@ def declared_pane(role: Role, clock: Instant | None = None) -> Pane | None:
 
 
 def _default_pane(role: Role, clock: Instant | None) -> Pane:
-    """The role's variables in the order of its class, then the rows of its layers."""
+    """Build a pane from the role's variables in declaration order, then its layers' rows."""
     pane = Pane()
     for name in role.variables():
         value = getattr(role, name)

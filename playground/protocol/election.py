@@ -1,11 +1,10 @@
-"""The problem of leader election: one process is to be the leader, and all know which.
+"""Leader election: exactly one process becomes leader, and all processes learn which.
 
-A process is asked to `Elect`: it has noticed that there is no leader.  Each process outputs
-`Elected` when it knows the new one.  Nobody need want to be the leader, and any process will do;
-what is hard is that there is only one.
+A process receives `Elect` when it notices that there is no leader, and outputs `Elected` when it
+knows the new one. Any process may win; the difficulty is to ensure that only one does.
 
-This is consensus on a name.  A failure detector such as Omega promises less: its leaders may
-change, and there may be several at the same time, but not for ever.
+This is consensus on a process identifier. A failure detector such as Omega guarantees less: its
+leader may change, and there may temporarily be several.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ from playground.protocol.roles import Role
 
 
 class Elect(Input):
-    """There is no leader; find one."""
+    """Start an election, because there is no leader."""
 
 
 @answers(Elect, anywhere=True)
@@ -28,7 +27,7 @@ class Elected(Decision):
 
 
 class Candidate(Role):
-    """A process that may become the leader; each protocol keeps whom it follows in a field."""
+    """A process that may become leader. A subclass overrides `leader` with a field."""
 
     @property
     def leader(self) -> Pid | None:
@@ -38,22 +37,22 @@ class Candidate(Role):
 results = outputs(Elected)
 
 
-@always("LE.S1")
+@always("LE.S1", label="Unique Leader")
 def one_leader(system: System) -> Verdict:
-    """No two processes that are up are leaders."""
+    """At most one running process considers itself leader."""
     leaders = [p.pid for p in system.up(Candidate) if p.leader == p.pid]
-    return len(leaders) < 2 or Clash(f"{' and '.join(leaders)} both lead")
+    return len(leaders) < 2 or Clash(f"{' and '.join(leaders)} are both leaders")
 
 
-@always("LE.S2", sees=[results])
+@always("LE.S2", sees=[results], label="Agreement")
 def agreement(system: System) -> Verdict:
-    """All are told of the same leader."""
+    """All processes elect the same leader."""
     return at_most_one("follows", ((pid, told.leader) for pid, told in system.seen(results)))
 
 
-@eventually("LE.L1", lasting=False)
+@eventually("LE.L1", lasting=False, label="Termination")
 def elected(system: System) -> Verdict:
-    """All processes that are up follow the same leader, which is one of them."""
+    """All running processes follow the same leader, and that leader is running."""
     up = system.up(Candidate)
     leaders = {p.leader for p in up}
     return len(leaders) == 1 and leaders <= {p.pid for p in up}
@@ -61,7 +60,7 @@ def elected(system: System) -> Verdict:
 
 @picture()
 def followers(system: System) -> Table:
-    """Whom each process follows."""
+    """The leader that each process follows."""
     leads = Cell("itself", "good") if one_leader(system) else Cell("itself ✗", "bad")
     cells = {
         (p.pid, "its leader"): leads if p.leader == p.pid else p.leader or Cell("none", "dim")

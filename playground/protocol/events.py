@@ -1,4 +1,4 @@
-"""Events that a node reacts to, and the effects of its reaction."""
+"""The events that a node handles, and the effects of its handlers."""
 
 from __future__ import annotations
 
@@ -13,34 +13,40 @@ from playground.protocol.records import Record
 from playground.values import Instant
 
 Pid = Annotated[str, "pid"]
-"""The name of a node.  A form offers the nodes that there are for a field of this type."""
+"""The name of a node. For a field of this type, a form offers the existing nodes."""
 
 Path = tuple[Any, ...]
-"""The names of the layers from the top of a stack down to one; () is the top itself.  Behind a name
-that stands for many layers comes the key of one."""
+"""The layer names from the top of a stack down to one layer; () is the top. A name declared with
+`layers()` is followed by the key of one instance.
+"""
 
 
 def dotted(path: Path) -> str:
-    """omega, or slots.3.omega"""
+    """Format a path, as in `omega` or `slots.3.omega`."""
     return ".".join(step if isinstance(step, str) else values.text(step) for step in path)
 
 
 ranked = "ranked"
-"""`Round = Annotated[int, ranked]`: of such numbers only their order matters, so that two states
-that differ by a renaming of them are the same state of a livelock (0 stays 0)."""
+"""A marker for numbers of which only the order matters: `Round = Annotated[int, ranked]`.
+
+Livelock detection treats two states as equal if an order-preserving renumbering maps one to the
+other (0 stays 0).
+"""
 
 moment, deadline = "moment", "deadline"
 Moment = Annotated[Instant, moment]
-"""A time by the own clock.  Only how far off it is matters, so that two states that differ by the
-hour alone are the same."""
+"""A time on the node's local clock. Only its distance from now matters, so livelock detection
+treats states that differ by a time shift as equal.
+"""
 
 Deadline = Annotated[Instant, deadline]
-"""A moment of which nobody asks more than whether it is past: how long it is past does not matter,
-so that a state does not differ for ever from those before by what was over long ago."""
+"""A `Moment` for which all past values are equivalent, so that an expired deadline does not
+distinguish otherwise equal states.
+"""
 
 
 class _Kind(StructMeta):
-    """The class of event classes: it takes the keywords that records know nothing of."""
+    """The metaclass of events. It accepts the class keywords that plain records do not."""
 
     def __new__(
         mcs,
@@ -61,7 +67,7 @@ class _Kind(StructMeta):
         kind.signed = signed
         if duration is not None:
             if not (issubclass(kind, Timer) and type(duration) is int and duration > 0):
-                raise TypeError(f"{name}: duration is for timers, and is a positive whole number")
+                raise TypeError(f"{name}: duration must be a positive integer, and needs a Timer")
             kind.__duration__ = duration
         if periodic is not None:
             kind.__periodic__ = periodic
@@ -69,9 +75,9 @@ class _Kind(StructMeta):
 
 
 class Event(Record, metaclass=_Kind):
-    """Anything that a node can react to, or tell: a record, compared by type and value.
+    """The base class of everything that a node handles or outputs, compared by type and value.
 
-    `class Prepare(Message, label="1a")` gives it the name by which a paper or a lecture knows it.
+    `class Prepare(Message, label="1a")` adds the name that a paper or lecture uses for the event.
     """
 
     label: ClassVar[str]
@@ -79,20 +85,20 @@ class Event(Record, metaclass=_Kind):
 
 
 class Message(Event):
-    """What one node sends to another, over a network that may lose, delay and duplicate it.
+    """An event that one node sends to another. The network may lose, delay or duplicate it.
 
-    `class Prepare(Message, signed=True)` carries the signature of its sender: with auth "sig",
-    whoever gets `Prepare(1)` from p1 can show `self.original()`, which is
-    `Signed(Prepare(1), p1)`, to others.
+    `class Prepare(Message, signed=True)` carries its sender's signature: with auth "sig", a node
+    that receives `Prepare(1)` from p1 can forward `self.original()`, which is `Signed(Prepare(1),
+    p1)`.
     """
 
 
 class Timer(Event):
-    """What a node sets for itself, and may later be woken by.
+    """An event that a node schedules for itself.
 
-    `class Election(Timer, duration=30)` tells the live schedule how long it runs in a model without
-    clocks, unless `set_timer` gives `after`.  It may still fire at any time in other schedules.
-    Setting it again restarts that countdown, unless it is declared with `periodic=True`.
+    `class Election(Timer, duration=30)` gives the live schedule the timer's duration in a model
+    without clocks, unless `set_timer` passes `after`. In other schedules it may fire at any time.
+    Setting it again restarts the countdown, unless it is declared with `periodic=True`.
     """
 
     __duration__: ClassVar[int] = 10
@@ -100,51 +106,52 @@ class Timer(Event):
 
     @property
     def bare(self) -> Timer:
-        """As the layer that set it knows it."""
+        """The timer as its own layer set it, without the path."""
         return self
 
     @property
     def path(self) -> Path:
-        """From the top of the stack down to the layer that set it."""
+        """The path from the top of the stack to the layer that set the timer."""
         return ()
 
 
 class Choice(Timer):
-    """One of the things that may happen next, as the faces of a coin: see `Role.choose`."""
+    """One outcome of a nondeterministic choice, such as a coin toss. See `Role.choose`."""
 
 
 class Input(Event):
-    """What the user, or the layer above, asks of a node.
+    """A request to a node from the user or the layer above.
 
-    `class Heuristic(Input, leaves="operator")` is a thing that the theory assumes nobody asks.
+    `class Heuristic(Input, leaves="operator")` declares that the input violates that assumption.
     """
 
     leaves: ClassVar[Assumption | None]
 
     def leaves_while(self, up: Collection[Pid]) -> Assumption | None:
-        """What it leaves to ask this while these nodes are up."""
+        """Return the assumption that this input violates while these nodes are up, if any."""
         return self.leaves
 
 
 class Output(Event):
-    """What a node tells the layer above: a vote, a delivery, an answer."""
+    """An event that a node reports to the layer above, such as a vote, a delivery or a reply."""
 
 
 class Decision(Output):
-    """An output that ends the task at this node: delays are counted up to it."""
+    """An output that completes the node's task. Message delays are counted up to it."""
 
 
 class Tick(Event):
-    """The clock of lock-step rounds: one is over, and the next one begins.  All nodes hear it at
-    once, and what they then send arrives in the round that begins."""
+    """The end of a synchronous round. All nodes handle it at once, and the messages that they send
+    arrive in the next round.
+    """
 
 
 class Crashed(Event):
-    """A node went down.  No node hears it, but a history may: `trace(Read, Returned, Crashed)`."""
+    """A node crash. No node handles it, but a trace can record it: `trace(Read, Crashed)`."""
 
 
 class Within(Timer):
-    """A timer of a layer, as the node that holds the layer sees it."""
+    """A layer's timer together with the path to that layer."""
 
     place: Path
     timer: Timer
@@ -166,7 +173,7 @@ class Within(Timer):
 
 
 class Write(values.Record):
-    """Stable fields of one layer that were changed together: one write to the disk."""
+    """One atomic disk write: stable fields of one layer that changed together."""
 
     values: dict[str, Any]
     path: Path = ()
@@ -180,7 +187,7 @@ class Send(values.Record):
 
 class SetTimer(values.Record):
     timer: Timer
-    after: Instant = Instant(0)  # by the node's own clock; where there is none, it means nothing
+    after: Instant = Instant(0)  # on the node's local clock; ignored in untimed models
 
 
 class CancelTimer(values.Record):
@@ -188,33 +195,34 @@ class CancelTimer(values.Record):
 
 
 class RestartTimer(values.Record):
-    """A hint for the live schedule.  It changes no world, so the core removes it from the effects
-    of a step, and it is no crash point."""
+    """A hint for the live schedule. It does not change the world, so the core removes it from the
+    effects of a step, and it is not a crash point.
+    """
 
     timer: Timer
 
 
 class Choose(values.Record):
-    """One of these happens next."""
+    """A nondeterministic choice: one of the options is the node's next event."""
 
     options: tuple[Timer, ...]
 
 
 class Emit(values.Record):
     output: Output
-    of: Path = ()  # the layer that told it, if the role only passed it on
+    of: Path = ()  # the originating layer, if the role only forwarded the output
 
 
 class Request(values.Record):
-    """What a layer asks of one below it."""
+    """An input from a layer to one below it."""
 
     layer: str
     input: Input
-    key: Path = ()  # which one, if there are many
+    key: Path = ()  # the instance, for a name declared with `layers()`
 
 
 class Indicate(values.Record):
-    """What a layer told the one above it, which has heard it."""
+    """An output of a layer that the layer above it has handled."""
 
     layer: str
     output: Output

@@ -1,11 +1,11 @@
-"""The problem of mutual exclusion: at most one process at a time is in the critical section.
+"""Mutual exclusion: at most one process at a time is in the critical section.
 
-A process is asked to `Enter`.  It outputs `Entered` when it may, and has the section to itself
-until it is asked to `Leave`.  Progress is promised only if everybody who enters also leaves.
+A process receives `Enter`, outputs `Entered` once it has the critical section, and stays there
+until it receives `Leave`. Progress is guaranteed only if every process that enters also leaves.
 
-The properties look at the `phase` of each process alone, so they hold or break alike for every
-protocol that solves the problem.  Whoever is down is not inside: what it was doing there may be
-half done, but that is a matter of recovery.
+The properties depend only on the `phase` of each process, so they apply to any mutual exclusion
+protocol. A crashed process is not in the critical section; cleaning up its unfinished work is a
+matter of recovery.
 
 Source  Dijkstra, "Solution of a Problem in Concurrent Programming Control" (1965).
 """
@@ -25,11 +25,11 @@ Phase = Literal["out", "waiting", "inside"]
 
 
 class Enter(Input):
-    """It wants to be alone in the critical section."""
+    """Request entry to the critical section."""
 
 
 class Leave(Input):
-    """It is done there."""
+    """Leave the critical section."""
 
 
 @answers(Enter)
@@ -43,7 +43,7 @@ class Left(Decision):
 
 
 class Competitor(Role):
-    """A process that wants to enter now and then; each protocol keeps its phase in a field."""
+    """A process that competes for the critical section. A subclass makes `phase` a field."""
 
     @property
     def phase(self) -> Phase:
@@ -56,29 +56,29 @@ class Competitor(Role):
 visits = trace(Enter, Entered, Left, Crashed)
 
 
-@always("ME.S1")
+@always("ME.S1", label="Mutual Exclusion")
 def mutual_exclusion(system: System) -> Verdict:
     """No two processes are in the critical section at the same time."""
     inside = [p.pid for p in system.up(Competitor) if p.phase == "inside"]
-    return len(inside) < 2 or Clash(f"{' and '.join(inside)} are inside")
+    return len(inside) < 2 or Clash(f"{' and '.join(inside)} are in the critical section")
 
 
-@eventually("ME.L1", lasting=False)
+@eventually("ME.L1", lasting=False, label="Starvation Freedom")
 def served(system: System) -> Verdict:
-    """Nobody who is up waits to enter."""
+    """No running process is waiting to enter the critical section."""
     return not any(p.phase == "waiting" for p in system.up(Competitor))
 
 
 @picture(sees=[visits])
 def visits_over_time(system: System) -> Timeline:
-    """Who waited, who was inside, and when."""
+    """When each process waited and when it was in the critical section."""
     told = system.told(visits)
     shared = _shared(told)
     return Timeline([(p.pid, _bars(p.pid, told, shared)) for p in system.all(Competitor)])
 
 
 def _shared(told: Told) -> set[int]:
-    """Where those visits began that overlap another one."""
+    """Return the start positions of critical sections that overlap another one."""
     inside: dict[Pid, int] = {}
     shared: set[int] = set()
     for at, (pid, event) in enumerate(told):
@@ -92,7 +92,7 @@ def _shared(told: Told) -> set[int]:
 
 
 def _bars(pid: Pid, told: Told, shared: set[int]) -> list[Bar]:
-    """One for each time that it waited or was inside; the last may go on."""
+    """Return a bar for each period of waiting or critical section; the last may be open."""
     bars: list[Bar] = []
     for start, end, event in periods(told, pid):
         if isinstance(event, Enter) and bars and bars[-1].end == start:  # asking again is ignored

@@ -1,4 +1,4 @@
-"""How a field of a role is declared: what it holds first, and what a crash leaves of it."""
+"""Field declarations for roles: initial values, stable storage and layers."""
 
 from __future__ import annotations
 
@@ -12,24 +12,26 @@ from playground.values import fixed
 
 T = TypeVar("T")
 First = Callable[[Any], Any]
-"""From a node to the first value of one of its variables."""
+"""A function from a node to the initial value of one of its variables."""
 
 _STORE = opmap["STORE_ATTR"]
 
 GIVEN = "_given"
-"""Where a node keeps what setup() gave it for its variables."""
+"""The attribute in which a node keeps the initial values that setup() passed."""
 
 
 def stable(default: T) -> T:
-    """A field kept on disk: a crash does not reset it."""
+    """Declare a field in stable storage, which a crash does not reset."""
     default_field: T = field(default=default, metadata={"stable": True})
     return default_field
 
 
 def initially(first: Callable[[Any], T], kept: Callable[[Any], Any] | None = None) -> T:
-    """A variable whose first value is computed from the fields above it, and again after a crash:
-    `state: Value = initially(lambda self: OBJECTS[self.kind].first)`.  With `stable` behind the
-    function it is kept on disk."""
+    """Declare a variable whose initial value is computed from the fields above it.
+
+    Example: `state: Value = initially(lambda self: OBJECTS[self.kind].first)`. The value is
+    computed again after a crash, unless `stable` is passed as the second argument.
+    """
     if not callable(first):
         raise TypeError("initially() takes a function, as in initially(lambda self: self.peers)")
     computed: T = field(init=False, metadata={"first": first, **_kept("initially", kept)})
@@ -37,30 +39,36 @@ def initially(first: Callable[[Any], T], kept: Callable[[Any], Any] | None = Non
 
 
 def from_setup(kept: Callable[[Any], Any] | None = None) -> Any:
-    """A variable whose first value setup() gives, as it gives the constants.  A crash brings that
-    value back, unless the field is kept on disk: `balance: int = from_setup(stable)`."""
+    """Declare a variable whose initial value setup() passes, as it does for constants.
+
+    A crash restores that value, unless the field is stable: `balance: int = from_setup(stable)`.
+    """
     return field(metadata={"given": True, **_kept("from_setup", kept)})
 
 
 def layer(over: str = "") -> Any:
-    """A field that holds a Role: a layer below this one, on the same node.  Requests go down to it
-    by `self.request("name", ...)`; what it outputs this role hears by `@upon(...)`, or else passes
-    on upwards.  Its messages and timers come back to it, and it crashes with the node.
+    """Declare a field that holds a Role as a lower layer on the same node.
 
-    With `layer(over="tcp")` its messages travel by the layer `tcp`, which is a transport: see
-    `playground.protocol.channels`."""
+    `self.request("name", ...)` passes an input down. The layer's outputs go to this role's
+    `@upon(...)` handlers, or further up if there is none. The layer handles its own messages and
+    timers, and crashes with the node.
+
+    With `layer(over="tcp")` its messages travel through the transport layer `tcp`; see
+    `playground.protocol.channels`.
+    """
     return field(metadata={"layer": None, "over": over})
 
 
 def layers(make: Callable[[Any, Any], Any], over: str = "") -> Any:
-    """A field that holds any number of layers, each under its key:
+    """Declare a field that holds any number of layer instances, each under its own key.
 
         slots: Map[int, Role] = layers(lambda self, slot: self.paxos)
 
-    A layer is made when it is asked something by `self.request("slots", 3, ...)`, or gets its first
-    message from another node.  The function gives the role that it begins as, such as a constant
-    that setup() took from another protocol, or None: then there is no such layer (yet, or no more),
-    and a message for it is ignored.  `self.slots = self.slots.without(3)` gives one up."""
+    An instance is created on the first `self.request("slots", 3, ...)`, or on its first message
+    from another node. `make` returns the instance's initial role, such as a constant that setup()
+    took from another protocol. If it returns None, the instance does not exist (yet, or any more)
+    and messages for it are ignored. `self.slots = self.slots.without(3)` discards an instance.
+    """
     return field(init=False, metadata={"layer": make, "over": over})
 
 
@@ -71,8 +79,7 @@ def _kept(name: str, kept: object) -> dict[str, bool]:
 
 
 def assigned_in(body: Mapping[str, object]) -> set[str]:
-    """What the methods in the body of a class assign, as in `self.leader = src`; the constructor
-    assigns everything."""
+    """Return the attributes that a class body's methods assign, ignoring dunder methods."""
     methods = [method for name, method in body.items() if not name.startswith("__")]
     found: set[str] = set()
     for code in [method.__code__ for method in methods if isinstance(method, FunctionType)]:
@@ -82,7 +89,7 @@ def assigned_in(body: Mapping[str, object]) -> set[str]:
 
 
 def is_given(declared: Field[Any], assigned: Container[str]) -> bool:
-    """Is it a variable whose first value setup() gives?  So is a constant that a method assigns."""
+    """Return whether setup() initialises this variable. An assigned constant counts as one."""
     if "given" in declared.metadata:
         return True
     plain = declared.default is MISSING and declared.init and not declared.metadata
@@ -90,7 +97,7 @@ def is_given(declared: Field[Any], assigned: Container[str]) -> bool:
 
 
 def first_value(declared: Field[Any], given: bool) -> First | None:
-    """What the field holds first, in each node; None for a constant or for layers."""
+    """Return the function that computes a field's initial value; None for constants and layers."""
     if given:
         return lambda node: getattr(node, GIVEN)[declared.name]
     if declared.default is not MISSING:

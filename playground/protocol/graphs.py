@@ -1,9 +1,8 @@
-"""Networks that are graphs: who has a link to whom, and which way leads from one node to another.
+"""Network topologies and graph algorithms.
 
     Model(graph=ring(pids("p", 4)))
 
-A graph is a map from each node to its neighbours.  A protocol sends along its links only; all else
-is an error.
+A graph maps each node to its neighbours. Sending to any other node is an error.
 """
 
 from __future__ import annotations
@@ -21,41 +20,40 @@ T = TypeVar("T")
 
 
 def complete(pids: Sequence[Pid]) -> Graph:
-    """Everybody with everybody, as in a cloud."""
+    """Return the complete graph, which links every pair of nodes."""
     return Map((p, tuple(q for q in pids if q != p)) for p in pids)
 
 
 def ring(pids: Sequence[Pid], both_ways: bool = True) -> Graph:
-    """Each with the next one, and the last with the first."""
+    """Return a ring, which links each node to the next and the last to the first."""
     n = len(pids)
     steps = (1, -1) if both_ways and n > 2 else (1,)
     return Map((p, tuple(pids[(i + step) % n] for step in steps)) for i, p in enumerate(pids))
 
 
 def line(pids: Sequence[Pid]) -> Graph:
-    """Each with those before and after it."""
+    """Return a path graph, which links each node to its predecessor and successor."""
     beside = [[*pids[max(0, i - 1) : i], *pids[i + 1 : i + 2]] for i in range(len(pids))]
     return Map(zip(pids, map(tuple, beside), strict=True))
 
 
 def star(pids: Sequence[Pid]) -> Graph:
-    """The first one with all others."""
+    """Return a star with the first node as its hub."""
     hub, *leaves = pids
     return Map([(hub, tuple(leaves)), *((leaf, (hub,)) for leaf in leaves)])
 
 
 def hypercube(pids: Sequence[Pid]) -> Graph:
-    """Those whose numbers, counted from 0, differ in one bit.  It takes a power of two."""
+    """Return a hypercube, which links nodes whose indices differ in one bit. Needs 2^k nodes."""
     n = len(pids)
     if n & (n - 1):
-        raise ValueError(f"a hypercube has 2, 4, 8, 16, .. nodes, and not {n}")
+        raise ValueError(f"a hypercube needs 2, 4, 8, 16, ... nodes, not {n}")
     bits = [1 << k for k in range(n.bit_length() - 1)]
     return Map((p, tuple(pids[i ^ bit] for bit in bits)) for i, p in enumerate(pids))
 
 
 def mesh(pids: Sequence[Pid], wraps: bool = False) -> Graph:
-    """Those beside, above and below each other in rows, as square as their number allows.  If it
-    `wraps`, the ends of each row and column are neighbours, too: a torus."""
+    """Return a grid that is as square as possible, or a torus if `wraps` is true."""
     n = len(pids)
     rows = max(k for k in range(1, isqrt(n) + 1) if n % k == 0)
     lines = [range(i, i + n // rows) for i in range(0, n, n // rows)]
@@ -66,7 +64,7 @@ def mesh(pids: Sequence[Pid], wraps: bool = False) -> Graph:
 
 
 def tree(pids: Sequence[Pid]) -> Graph:
-    """Each with the one above it and the two below it."""
+    """Return a binary tree with the nodes in level order."""
     n = len(pids)
     near = [
         [(i - 1) // 2] * (i > 0) + [k for k in (2 * i + 1, 2 * i + 2) if k < n] for i in range(n)
@@ -75,16 +73,17 @@ def tree(pids: Sequence[Pid]) -> Graph:
 
 
 def without(graph: Graph, broken: Container[Edge]) -> Graph:
-    """What is left when some links are broken."""
+    """Return the graph without the `broken` links."""
     return Map((p, tuple(q for q in near if (p, q) not in broken)) for p, near in graph.items())
 
 
 def way(graph: Graph, src: Pid, dst: Pid) -> tuple[Pid, ...] | None:
-    """A shortest way, without its beginning; of several the one by the neighbours that come first.
-    None if there is none."""
+    """Return a shortest path from `src` to `dst`, excluding `src`, or None if there is none. Ties
+    go to the neighbours listed first.
+    """
     ways: dict[Pid, tuple[Pid, ...]] = {src: ()}
     reached = [src]
-    for pid in reached:  # it grows
+    for pid in reached:  # the list grows during the loop
         for near in graph.get(pid, ()):
             if near not in ways:
                 ways[near] = (*ways[pid], near)
@@ -93,7 +92,7 @@ def way(graph: Graph, src: Pid, dst: Pid) -> tuple[Pid, ...] | None:
 
 
 def cycle(waits: Mapping[T, T]) -> list[T]:
-    """Of those that wait for one another, some that do so in a circle; [] if there are none."""
+    """Return a cycle in a wait-for graph, or [] if there is none."""
     for first in waits:
         chain = [first]
         while (last := waits.get(chain[-1])) is not None and last not in chain:

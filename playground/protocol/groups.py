@@ -1,9 +1,10 @@
-"""The problem of groups: who belongs to it now, and which messages belong to which view.
+"""Group membership and virtual synchrony.
 
-A view is a numbered list of members, in the order in which they came.  Processes join, leave and
-crash, and all members have to see the same views in the same order, although they can only guess
-who has crashed.  Virtual synchrony adds messages: what is delivered between two views is the same
-for all that install both, as if each message reached all members at one moment.
+A view is a numbered list of members, in the order in which they joined. Processes join, leave and
+crash, and all members must install the same views in the same order, although they can only suspect
+crashes. Virtual synchrony adds a guarantee about messages: all processes that install two
+consecutive views deliver the same messages between them, as if each message reached all members at
+once.
 
 Source  Birman and Joseph, "Exploiting Virtual Synchrony in Distributed Systems" (1987); Ricciardi
         and Birman, "Using Process Groups to Implement Failure Detection in Asynchronous
@@ -30,16 +31,16 @@ Vid = int
 
 
 class Join(Input):
-    """Become a member."""
+    """Join the group."""
 
 
 class Leave(Input):
-    """Be a member no longer."""
+    """Leave the group."""
 
 
 @answers(Join, text="joined in view {vid}")
 class Installed(Decision):
-    """From now on these are the members."""
+    """The process has installed a view with these members."""
 
     vid: Vid
     members: tuple[Pid, ...]
@@ -50,15 +51,15 @@ label_as(Installed, "v{vid} · {members}")
 
 @answers(Leave, text="left the group")
 class Excluded(Output):
-    """The others go on without this process.  It may join again."""
+    """The group continues without this process, which may join again."""
 
 
 history = traces(Installed, Delivered)
-"""The views and the messages of each process, in its own order."""
+"""The views and deliveries of each process, in local order."""
 
 
 class Stay(NamedTuple):
-    """What a process delivered in one view, and whether it has gone on to another one since."""
+    """A process's deliveries in one view, and whether it has installed a later view."""
 
     view: Installed
     delivered: tuple[Copy, ...]
@@ -66,7 +67,7 @@ class Stay(NamedTuple):
 
 
 def stays(system: System) -> Iterator[tuple[Pid, list[Stay]]]:
-    """Each process with its views, in order."""
+    """Yield each process with its views, in order."""
     found: dict[Pid, list[Stay]] = {}
     heard = Counter[object]()
     for pid, event in system.told(history):
@@ -83,7 +84,7 @@ def stays(system: System) -> Iterator[tuple[Pid, list[Stay]]]:
 
 @picture(sees=[history])
 def views(system: System) -> Table:
-    """Who was a member when, and what each process delivered in each view."""
+    """The members of each view, and the messages that each process delivered in it."""
     cells, vids = dict[tuple[Pid, str], str](), set[Vid]()
     for pid, mine in stays(system):
         for view, delivered, _ in mine:
@@ -94,22 +95,22 @@ def views(system: System) -> Table:
     return of_nodes(system, grid("", processes, [f"view {vid}" for vid in sorted(vids)], cells))
 
 
-@always("GM.S1", sees=[history], needs=CRASH_STOP)
+@always("GM.S1", sees=[history], needs=CRASH_STOP, label="View Agreement")
 def same_members(system: System) -> Verdict:
-    """All that install a view install it with the same members."""
+    """All processes that install a view agree on its members."""
     first: dict[Vid, tuple[Pid, Installed]] = {}
     for pid, mine in stays(system):
         for stay in mine:
             other, view = first.setdefault(stay.view.vid, (pid, stay.view))
             if view != stay.view:
                 ours, theirs = " ".join(stay.view.members), " ".join(view.members)
-                return Clash(f"view {view.vid} is {ours} for {pid}, and {theirs} for {other}")
+                return Clash(f"view {view.vid} is {ours} for {pid}, but {theirs} for {other}")
     return True
 
 
-@always("GM.S2", sees=[history], needs=CRASH_STOP)
+@always("GM.S2", sees=[history], needs=CRASH_STOP, label="View Order")
 def one_after_the_other(system: System) -> Verdict:
-    """A process installs views in order, and leaves out none of which it is a member."""
+    """A process installs views in order, and skips none of which it is a member."""
     members = {s.view.vid: s.view.members for _, mine in stays(system) for s in mine}
     for pid, mine in stays(system):
         for before, after in pairwise(mine):
@@ -120,32 +121,32 @@ def one_after_the_other(system: System) -> Verdict:
     return True
 
 
-@always("GM.S3", sees=[history], needs=CRASH_STOP)
+@always("GM.S3", sees=[history], needs=CRASH_STOP, label="Self Inclusion")
 def self_inclusion(system: System) -> Verdict:
     """A process installs only views of which it is a member."""
     for pid, mine in stays(system):
         for stay in mine:
             if pid not in stay.view.members:
-                return Clash(f"{pid} installed view {stay.view.vid}, and is no member of it")
+                return Clash(f"{pid} installed view {stay.view.vid} without being a member")
     return True
 
 
-@always("GM.S4", sees=[history], needs=CRASH_STOP)
+@always("GM.S4", sees=[history], needs=CRASH_STOP, label="Primary Partition")
 def majority_goes_on(system: System) -> Verdict:
-    """More than half of the members of a view are members of the next one: there are never two
-    groups."""
+    """Each view contains a majority of the previous view's members, so the group never splits."""
     views = {s.view.vid: {*s.view.members} for _, mine in stays(system) for s in mine}
     for vid, members in views.items():
         after = views.get(vid + 1)
         if after is not None and 2 * len(after & members) <= len(members):
-            return Clash(f"view {vid + 1} has {len(after & members)} of {len(members)} members")
+            return Clash(
+                f"view {vid + 1} has {len(after & members)} of {len(members)} previous members"
+            )
     return True
 
 
-@always("VS.S2", sees=[history], needs=CRASH_STOP)
+@always("VS.S2", sees=[history], needs=CRASH_STOP, label="Virtual Synchrony")
 def same_messages(system: System) -> Verdict:
-    """Two processes that go on from a view to the next one have delivered the same messages in
-    it."""
+    """Processes that move from a view to the next have delivered the same messages in it."""
     done: dict[Vid, list[tuple[Pid, frozenset[Copy]]]] = {}
     for pid, mine in stays(system):
         for before, after in pairwise(mine):
@@ -155,14 +156,15 @@ def same_messages(system: System) -> Verdict:
         for (p, one), (q, other) in combinations(all_sets, 2):
             for copy in sorted(one ^ other, key=repr):
                 has, lacks = (p, q) if copy in one else (q, p)
-                return Clash(f"{has} delivered {copy} in view {vid}, and {lacks} did not")
+                return Clash(f"{has} delivered {copy} in view {vid}, but {lacks} did not")
     return True
 
 
-@always("VS.S3", sees=[history], needs=CRASH_STOP)
+@always("VS.S3", sees=[history], needs=CRASH_STOP, label="Same View Delivery")
 def same_view(system: System) -> Verdict:
-    """All that deliver a message deliver it in the same view.  Words that a process hears twice do
-    not count: they may be two messages."""
+    """All processes that deliver a message deliver it in the same view.
+    A payload that a process delivers twice is ignored, because it may belong to two messages.
+    """
     first: dict[tuple[Pid, object], tuple[Pid, Vid]] = {}
     heard = [(pid, s.view.vid, d) for pid, mine in stays(system) for s in mine for d in s.delivered]
     often = Counter((pid, d.sender, d.m) for pid, _, d in heard)
@@ -170,27 +172,28 @@ def same_view(system: System) -> Verdict:
     for pid, vid, (sender, m, _) in heard:
         other, there = first.setdefault((sender, m), (pid, vid))
         if vid != there and (sender, m) not in twice:
-            return Clash(f"{other} delivered {m} in view {there}, and {pid} in {vid}")
+            return Clash(f"{other} delivered {m} in view {there}, but {pid} in view {vid}")
     return True
 
 
-@always("VS.S4", sees=[history], needs=CRASH_STOP)
+@always("VS.S4", sees=[history], needs=CRASH_STOP, label="Causal Order")
 def causal_order(system: System) -> Verdict:
-    """In each view, all deliver a message after those that its sender had said or delivered there
-    before it."""
+    """Within a view, every process delivers a message after its causal predecessors.
+    These are the messages that its sender had sent or delivered earlier in that view.
+    """
     logs = {(pid, s.view.vid): s.delivered for pid, mine in stays(system) for s in mine}
     for (pid, vid), delivered in logs.items():
         for at, copy in enumerate(delivered):
             own = logs.get((copy.sender, vid), ())
             known = own[: own.index(copy)] if copy in own else ()
             if missed := [c for c in known if c not in delivered[:at]]:
-                return Clash(f"{pid} delivered {copy} before {missed[0]}, which {copy.sender} knew")
+                return Clash(f"{pid} delivered {copy} before its predecessor {missed[0]}")
     return True
 
 
-@eventually("GM.L1", sees=[history], lasting=False)
+@eventually("GM.L1", sees=[history], lasting=False, label="View Convergence")
 def settled(system: System) -> Verdict:
-    """All members of the last view are up, and have installed it."""
+    """All members of the latest view are up and have installed it."""
     last = {pid: mine[-1].view for pid, mine in stays(system)}
     newest = max(last.values(), key=lambda view: view.vid, default=None)
     up = {p.pid for p in system.up(Role)}

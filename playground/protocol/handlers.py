@@ -1,4 +1,4 @@
-"""Which method of a role reacts to which event."""
+"""The `@upon` decorator, which binds a role's methods to events."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ R = TypeVar("R")
 F = TypeVar("F", bound=Callable[..., None])
 
 Heard = tuple[str, type[Event]]
-"""The name of a layer, and what it outputs; the name is "" for events of any origin."""
+"""A layer name and an event class; the name is "" for events of any origin."""
 
 
 @overload
@@ -27,13 +27,15 @@ def upon(
 @overload
 def upon(event: type[Output], *, of: str) -> Callable[[F], F]: ...
 def upon(event: Any, *, of: str = "") -> Any:
-    """`@upon(Prepare)` above `def promise(self, src, n)`: the fields of the message are the
-    parameters of the handler, after the sender.  mypy checks that they agree.  Above one handler
-    there may be several.
+    """Declare a method as the handler of an event.
 
-    `@upon(Decided, of="omega")` hears the layer of that name alone.  If there are many under that
-    name, the key of the one that speaks comes first: `@upon(Decided, of="slots")` above
-    `def fill(self, slot, value)`."""
+    With `@upon(Prepare)` above `def promise(self, src, n)`, the parameters are the sender and then
+    the fields of the message; mypy checks that they match. A handler may have several `@upon`.
+
+    `@upon(Decided, of="omega")` handles outputs of that layer only. If the name has many instances,
+    the instance's key comes first: `@upon(Decided, of="slots")` above `def fill(self, slot,
+    value)`.
+    """
     if not (isinstance(event, type) and issubclass(event, Event)):
         given = getattr(event, "__name__", event)
         raise TypeError(f"@upon needs a Message, Timer or Input, as in @upon(Hello), not {given}")
@@ -46,8 +48,7 @@ def upon(event: Any, *, of: str = "") -> Any:
 
 
 def own_handlers(role: type[Any], many: Collection[str] = ()) -> dict[Heard, str]:
-    """The names of the methods by which the class itself reacts; `many` are the names that stand
-    for many layers."""
+    """Return the handlers that the class itself defines. `many` lists its `layers()` fields."""
     own: dict[Heard, str] = {}
     for name, handler in vars(role).items():
         for heard in getattr(handler, "__upon__", ()):

@@ -1,4 +1,4 @@
-"""The picture of registers, stores and services: operations over time."""
+"""The timeline of client operations on a register, store or service."""
 
 from __future__ import annotations
 
@@ -14,18 +14,19 @@ from playground.protocol.pictures import Bar, Cell, Mark, Timeline
 Judge = Callable[[History], Linearity]
 
 RECENT = 4
-"""Operations that the note on a possible order names."""
+"""The number of operations listed in the note about a possible linearization."""
 
 
 def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
-    """What each client did, and when.  The first operation that no order explains is marked, and so
-    is the one that it should have seen."""
+    """Return a timeline of each client's operations. It marks the first operation that cannot be
+    linearized, and the operation that it should have observed.
+    """
     verdict = judge([op for op in history if op.invoked not in excused])
     if not verdict.prefix:
         return Timeline(_lanes(history, {}), _order(verdict.order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
-    note = f"no order of effects explains {_whose(culprit)}"
+    note = f"no linearization explains {_whose(culprit)}"
     if missed := _missed(culprit, others, judge):
         marks[missed.invoked] = "warn"
         note = f"{_whose(culprit)} is stale after {_whose(missed)}"
@@ -43,7 +44,7 @@ def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar
 
 
 def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
-    """The last operation such that all would be well had the culprit begun before it ended."""
+    """Return the last operation that the culprit would have to overlap to be linearizable."""
     earlier = [op for op in others if op.before(culprit)]
     earlier.sort(key=lambda op: -(op.responded or 0))
     spaced = [*map(_spaced, others)]
@@ -57,12 +58,12 @@ def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operat
 
 
 def _spaced(op: Operation) -> Operation:
-    """With a free position between any two events."""
+    """Double an operation's positions, leaving a free position between any two events."""
     return replace(op, invoked=2 * op.invoked, responded=op.responded and 2 * op.responded)
 
 
 def _order(order: Sequence[Operation]) -> str:
-    """How the last operations on the key used last may have taken effect, if any overlap."""
+    """Describe a linearization of the latest operations on the last key used, if any overlap."""
     key = max(order, key=lambda op: op.invoked).key if order else None
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
@@ -76,7 +77,7 @@ def _whose(op: Operation) -> str:
 
 
 def _brief(op: Operation) -> str:
-    """ "write A", "read → A" or "transfer (a, b, 5) → true"."""
+    """Format an operation, as in "write A", "read → A" or "transfer (a, b, 5) → true"."""
     given = "=".join(_plain(value) for value in (op.key, op.value) if value is not None)
     answer = "" if op.result is UNKNOWN else f" → {_plain(op.result)}"
     return f"{op.f} {given}".rstrip() + answer

@@ -20,13 +20,13 @@ from playground.values import Record, names_of, naturally, parts_of, text
 T = TypeVar("T")
 
 SEPARATOR = " · "
-"""Separates the parts of a label or status.  Where space is short, the last parts are dropped."""
+"""The separator between parts of a label. When space is short, the last parts are dropped."""
 
 MAX_ITEMS = 24
-"""Entries of a collection that are formatted for a pane; no pane is wide enough for more."""
+"""The maximum number of entries formatted for a pane; no pane is wide enough for more."""
 
 INLINE_ITEMS = 7
-"""Entries of a collection that appear inside a label."""
+"""The maximum number of entries shown inside a label."""
 
 MAX_DEPTH = 3
 """Values nested deeper than this are only counted or named."""
@@ -42,7 +42,7 @@ class Listing(Record):
     brackets: str = ""
 
     def shortened(self, count: int) -> str:
-        """At most `count` entries, and how many are omitted: "+6 A B C" or "{p1,p2,+3}"."""
+        """Format at most `count` entries and the number omitted: "+6 A B C" or "{p1,p2,+3}"."""
         count = min(count, len(self.items))
         if self.total and not count:
             return _entries(self.total)
@@ -84,7 +84,7 @@ _TEMPLATES = _Templates()
 
 
 def declared_label(value: Any) -> str | None:
-    """The label declared for the value's class, if any.  Raises what the declaration raises."""
+    """Return the label declared for the value's class, if any. Exceptions propagate."""
     names, label = getattr(type(value), "__label__", (None, None))
     if names != names_of(type(value)):  # an inherited label would hide the subclass's own fields
         return None
@@ -94,18 +94,18 @@ def declared_label(value: Any) -> str | None:
 
 
 def describe(value: Any) -> str:
-    """A value as the screen shows it: by its declared label, or else without nested brackets."""
+    """Format a value for the screen, by its declared label or else without nested brackets."""
     return _describe(value, 0)
 
 
 def as_log(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
-    """Entries of which the newest (last) stay visible: "+6 A B C".  `show` formats one entry."""
+    """List entries so that the last stay visible: "+6 A B C". `show` formats one entry."""
     every = tuple(entries)
     return _listing(map(show or _entry, every[-MAX_ITEMS:]), len(every), keep_end=True)
 
 
 def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Listing:
-    """Entries of which the first stay visible: "A B C +6".  `show` formats one entry."""
+    """List entries so that the first stay visible: "A B C +6". `show` formats one entry."""
     every = tuple(naturally(entries) if isinstance(entries, frozenset | set) else entries)
     return _listing(map(show or _entry, every[:MAX_ITEMS]), len(every), keep_end=False)
 
@@ -113,7 +113,7 @@ def as_list(entries: Iterable[T], show: Callable[[T], str] | None = None) -> Lis
 def as_pairs(
     entries: Mapping[Any, T], show: Callable[[T], str] | None = None, sign: str = ":"
 ) -> Listing:
-    """A map whose first entries stay visible: "x:A y:B +2".  `show` formats one value."""
+    """List a map so that its first entries stay visible: "x:A y:B +2". `show` formats a value."""
     return as_list(entries, lambda key: f"{_entry(key)}{sign}{(show or _entry)(entries[key])}")
 
 
@@ -127,7 +127,7 @@ def _listing(texts: Iterable[str], total: int, keep_end: bool) -> Listing:
 
 
 def listing_of(value: Any, depth: int = 0) -> Listing | None:
-    """The default listing of a collection; None for any other value."""
+    """Return the default listing of a collection, or None for any other value."""
     if isinstance(value, Listing):
         return value
     if not _is_collection(value) or _is_certificate(value):
@@ -192,7 +192,7 @@ def _named(name: str, value: Any) -> str:
 
 
 def _signed(value: Any, depth: int) -> str:
-    """The body and its chain of signers, innermost first: "ATTACK by c,l1"."""
+    """Format the body and its chain of signers, innermost first: "ATTACK by c,l1"."""
     signers: list[str] = []
     while isinstance(value, Signed):
         signers.insert(0, text(value.by))

@@ -1,12 +1,12 @@
-"""The problem of a replicated log: all servers write the same commands to the same slots.
+"""The replicated log: all servers commit the same commands in the same slots.
 
-Commands are submitted to any server.  Each server tells what is committed, slot by slot and without
-gaps, so that whoever carries out the commands in this order comes to the same state everywhere: see
-`services`.  A command may get lost before it is committed.  If it is submitted again, it may be
-committed in two slots.  After a crash a server begins again with slot 1.
+A command may be submitted to any server. Each server outputs its commits slot by slot without gaps,
+so state machines that apply them in this order reach the same state; see `services`. A command may
+be lost before it is committed, and a resubmitted command may be committed in two slots. After a
+crash, a server outputs its commits again from slot 1.
 
-A server may also be asked to confirm how far a reader has to go: to a slot that is not below any
-slot that had been committed anywhere when it was asked.  So reads need no slots of their own.
+A server may also be asked to confirm a read index: a slot at least as high as any slot committed
+anywhere at the time of the request. Reads therefore need no slots of their own.
 
 Source  Lamport, "Time, Clocks" (1978) and "The Part-Time Parliament" (1998); Schneider,
         "Implementing Fault-Tolerant Services Using the State Machine Approach" (1990).
@@ -36,23 +36,23 @@ from playground.protocol.replies import answers, carries
 from playground.protocol.roles import Role
 
 LONG_GAP = 20
-"""Empty slots in a row from which a picture abridges them."""
+"""The number of consecutive empty slots beyond which a picture abbreviates the gap."""
 
 Slot = int
 Command = Any
-"""Whatever the layer above wants to have ordered; None is a no-op, which does nothing."""
+"""The application data in a slot; None is a no-op."""
 
 
 @carries("command")
 class Submit(Input):
-    """Write this to the log, in some slot."""
+    """Append a command to the log."""
 
     command: Command
 
 
 @answers(Submit, text="committed in slot {slot}", same="command", anywhere=True)
 class Committed(Decision):
-    """This slot of the log will never hold anything else."""
+    """The command in this slot is committed and will never change."""
 
     slot: Slot
     command: Command
@@ -62,14 +62,14 @@ label_as(Committed, lambda c: f"#{c.slot} {command_label(c.command)}")
 
 
 class Confirm(Input):
-    """How far must somebody read who asks now?"""
+    """Request a read index: the slot up to which a reader must apply the log."""
 
     number: int
 
 
 @answers(Confirm, text="confirmed up to slot {slot}", same="number")
 class Confirmed(Output):
-    """Up to this slot: nothing above it had been committed when it was asked."""
+    """The read index: no higher slot had been committed when the request was made."""
 
     number: int
     slot: Slot
@@ -80,28 +80,28 @@ commits = outputs(Committed)
 reads = trace(Committed, Confirm, Confirmed)
 
 
-@always(sees=[commits])
+@always(sees=[commits], label="Log Agreement")
 def same_log(system: System) -> Verdict:
     """No two servers ever commit different commands in the same slot."""
     first: dict[Slot, tuple[str, Command]] = {}
     for pid, (slot, command) in sorted(system.seen(commits), key=repr):
         other, known = first.setdefault(slot, (pid, command))
         if known != command:
-            return Clash(f"in slot {slot} {other} commits {said(known)}, {pid} {said(command)}")
+            return Clash(f"in slot {slot} {other} commits {said(known)}, but {pid} {said(command)}")
     return True
 
 
-@always(sees=[commits, submissions])
+@always(sees=[commits, submissions], label="Validity")
 def validity(system: System) -> Verdict:
-    """Only what somebody has submitted is committed, or a no-op."""
+    """Only submitted commands and no-ops are committed."""
     submitted = {asked.command for _, asked in system.seen(submissions)} | {None}
     for pid, (slot, command) in sorted(system.seen(commits), key=repr):
         if command not in submitted:
-            return Clash(f"{pid} commits {said(command)} in slot {slot}, which nobody submitted")
+            return Clash(f"{pid} commits {said(command)} in slot {slot}, which was never submitted")
     return True
 
 
-@always(sees=[commits])
+@always(sees=[commits], label="No Gaps")
 def no_gaps(system: System) -> Verdict:
     """A server commits a slot only after all slots before it."""
     slots: dict[str, set[Slot]] = {}
@@ -109,14 +109,15 @@ def no_gaps(system: System) -> Verdict:
         slots.setdefault(pid, set()).add(commit.slot)
     for pid, known in sorted(slots.items()):
         if missing := set(range(1, min(max(known), len(known) + 1))) - known:
-            return Clash(f"{pid} commits slot {max(known)}, and not slot {min(missing)}")
+            return Clash(f"{pid} commits slot {max(known)}, but not slot {min(missing)}")
     return True
 
 
-@always(sees=[reads])
+@always(sees=[reads], label="Read Freshness")
 def fresh(system: System) -> Verdict:
-    """A client that reads up to a confirmed slot misses nothing that was committed when it asked.
-    If it asks again by the same number, the first time counts: that may be what is answered."""
+    """A confirmed read index covers every slot that was committed before the request.
+    If a request number is reused, its first use counts, since the answer may belong to it.
+    """
     newest: Slot = 0
     asked: dict[tuple[str, int], Slot] = {}
     for pid, event in system.told(reads):
@@ -132,7 +133,7 @@ def fresh(system: System) -> Verdict:
 
 @picture(sees=[commits])
 def logs(system: System) -> Table:
-    """The slots of each server's log, as far as they are committed."""
+    """The committed slots of each server's log."""
     known: dict[str, dict[Slot, Command]] = {}
     for pid, (slot, command) in sorted(system.seen(commits), key=repr):
         known.setdefault(pid, {})[slot] = command
@@ -141,16 +142,16 @@ def logs(system: System) -> Table:
 
 
 def of_servers(system: System, table: Table, leaders: Iterable[str]) -> Table:
-    """Logs with their leaders.  A note tells of commits that clash, even if one has been
-    overwritten since."""
+    """Mark the leaders in a table of logs, and note conflicting commits, even overwritten ones."""
     verdict = same_log(system)
     note = "" if verdict else Cell(str(verdict), "bad")
     return of_nodes(system, Table(table.head, table.rows, note), leaders)
 
 
 def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Slot]) -> Table:
-    """The logs of servers, one below the other.  What stands in a slot above `done` has a question
-    mark, as it may still be replaced; what contradicts another server is marked."""
+    """Return a table with one row per server's log. Slots above `done` are uncommitted and have a
+    question mark; committed entries that conflict between servers are marked.
+    """
     slots = _with_gaps({slot for log in entries.values() for slot in log} or {1})
     cells: dict[tuple[str, str], Cell] = {}
     for slot in slots:
@@ -173,11 +174,14 @@ def _with_gaps(used: set[Slot]) -> list[Slot]:
 
 
 def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None = None) -> Property:
-    """The goal that a command is committed, and that all running nodes of these roles have output
-    every commit.  Outputs don't show what a node has forgotten or is still working on, so
-    `caught_up(node, slot)` says whether it holds the log up to that slot and no open command."""
+    """Return the goal that a command is committed and every running node of these roles has output
+    every commit.
 
-    @eventually(sees=[commits], lasting=False)
+    Outputs do not show what a node has forgotten or is still working on, so `caught_up(node, slot)`
+    returns whether it holds the log up to that slot and has no pending command.
+    """
+
+    @eventually(sees=[commits], lasting=False, label="Progress")
     def committed(system: System) -> Verdict:
         known = {commit for _, commit in system.seen(commits)}
         up = [node for role in roles for node in system.up(role)]
@@ -190,13 +194,13 @@ def progress(*roles: type[Role], caught_up: Callable[[Any, Slot], bool] | None =
         }
 
     names = " and ".join(role.__name__.lower() for role in roles)
-    also = " and holds no open command" if caught_up else ""
+    also = " and has no pending command" if caught_up else ""
     doc = f"A command is committed, and every running {names} knows all commits{also}."
     return replace(committed, doc=doc)
 
 
 def command_label(command: Command) -> str:
-    """A command as an entry of a log: the first part of its label."""
+    """Format a command as a log entry, using the first part of its label."""
     if command is None or isinstance(command, str):
         return said(command)
     return describe(command).partition(SEPARATOR)[0]

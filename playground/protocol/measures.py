@@ -1,7 +1,7 @@
-"""Measures: numbers that tell how a run went, such as the rounds that it took.
+"""Measures: metrics of a run, such as the number of rounds it took.
 
-Unlike a property, a measure judges nothing.  `playground simulate` shows how it is spread over many
-runs.
+Unlike a property, a measure cannot be violated. `playground simulate` shows its distribution over
+many runs.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ Measured = Number | Iterable[Number] | None
 
 
 class Measure(Record):
-    """Something to measure at the end of a run.
+    """A metric that is computed at the end of a run.
 
-    read  takes a System and returns a number; or several, such as the latency of each operation; or
-          None if this run has none
+    read  takes a System and returns a number, several numbers (such as the latency of each
+          operation), or None if it does not apply to this run
     sees  the observations that it reads
     """
 
@@ -33,7 +33,7 @@ class Measure(Record):
     doc: str = ""
 
     def __call__(self, system: System) -> tuple[Number, ...]:
-        """All its numbers in this run."""
+        """Return all values of this measure in the run."""
         found = self.read(system)
         if found is None:
             return ()
@@ -46,7 +46,7 @@ class Measure(Record):
 def measure(
     *, sees: Sequence[Observation[Any]] = ()
 ) -> Callable[[Callable[[System], Measured]], Measure]:
-    """`@measure()` over `def rounds(system)`, which returns a number."""
+    """Declare a measure: `@measure()` above `def rounds(system)`, which returns a number."""
 
     def make(read: Callable[[System], Measured]) -> Measure:
         return Measure(read.__name__, read, tuple(sees), cleandoc(read.__doc__ or ""))

@@ -1,4 +1,4 @@
-"""A membership service, for protocols in which the user takes its place."""
+"""The input by which the user acts as a protocol's membership service."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from playground.protocol.replies import no_reply
 
 @no_reply
 class NewView(Input):
-    """These processes are left; lead them to a new view."""
+    """Start a view change to a view with these members."""
 
     members: tuple[Pid, ...]
 
     def leaves_while(self, up: Collection[Pid]) -> Assumption | None:
-        """Who is up must not be excluded."""
+        """Excluding a running node violates the operator assumption."""
         return "operator" if {*up} - {*self.members} else None

@@ -1,11 +1,11 @@
-"""Shared memory: nodes that only do what others ask of them.
+"""Shared memory, modelled as passive nodes.
 
-A `Memory` never crashes and never lies.  What passes between it and a process is an access and no
-message: none is lost, doubled or forged, and none counts as a message or a delay.  But an access
-takes time: it begins when the process asks, takes effect when the memory reacts, and ends when the
-process has its answer.
+A `Memory` node never crashes and is never Byzantine. A process communicates with it by accesses,
+not messages: an access is never lost, duplicated or forged, and does not count as a message or a
+message delay. It does take time: it is invoked by the process, takes effect when the memory handles
+it, and completes when the process receives the response.
 
-Algorithms on registers need not know whether the registers are memory or are simulated by messages:
+An algorithm on registers need not know whether they are shared memory or emulated by messages:
 
     def setup(n: int = 2, memory: Layers = Layers("registers/shared_registers")) -> Nodes:
         write, read = client_of(memory, Write), client_of(memory, Read)
@@ -18,8 +18,8 @@ with
         reader: Role
         registers: Map[Pid, Role] = layers(register_of)
 
-There is a register for each process then, which that one writes and all read:
-`self.request("registers", "p1", Read())`, and `@upon(Returned, of="registers")`.
+Each process then has a single-writer register that all processes can read, with
+`self.request("registers", "p1", Read())` and `@upon(Returned, of="registers")`.
 """
 
 from __future__ import annotations
@@ -36,11 +36,11 @@ from playground.values import Map
 
 
 class Memory(Role):
-    """A node that is memory."""
+    """A node that represents shared memory."""
 
 
 class Host(Role):
-    """Stores a part of each register."""
+    """A node that stores a part of each register."""
 
     cell: Role
     registers: Map[Pid, Role] = layers(lambda self, owner: at(self.cell, self.pid))
@@ -54,27 +54,27 @@ class Host(Role):
 
 
 class MemoryHost(Memory, Host):
-    """Memory that holds all registers."""
+    """A shared memory node that holds all registers."""
 
 
 def register_of(process: Any, owner: Pid) -> Role:
-    """How a process uses a register: it writes its own, and reads those of others."""
+    """Return the process's client for a register: a writer for its own, otherwise a reader."""
     return at(process.writer if owner == process.pid else process.reader, process.pid)
 
 
 def at(role: Role, pid: Pid) -> Role:
-    """The same role, at another node."""
+    """Return a copy of the role that runs on the node `pid`."""
     return with_fields(role, {"pid": pid})
 
 
 def client_of(memory: Layers, asked: type[Input]) -> Role:
-    """The role by which a process asks this of a register."""
+    """Return the client role that handles this input for a register."""
     found: Role = next(role for role in memory.values() if asked in role.handlers)
     return found
 
 
 def hosts(memory: Layers) -> Iterable[Role]:
-    """The nodes that store registers."""
+    """Yield the nodes that store registers."""
     for pid, role in memory.items():
         if not any(issubclass(event, Input) for event in role.handlers):
             yield (MemoryHost if isinstance(role, Memory) else Host)(pid, role)

@@ -1,4 +1,4 @@
-"""What a theory assumes of its world.  Whatever goes beyond is allowed, and told as "outside"."""
+"""System models. An action that violates an assumption is allowed, and the run records it."""
 
 from __future__ import annotations
 
@@ -25,13 +25,15 @@ Assumption = Literal[
     "crash-stop",
     "operator",
 ]
-"""What an action can leave; the sheet's names, so that a scenario can say `outside = ["auth"]`."""
+"""An assumption that an action can violate, named as in a scenario's `outside = ["auth"]`."""
 
 LINKS: tuple[Link, ...] = Link.__args__  # type: ignore[attr-defined]
 AUTHS: tuple[Auth, ...] = Auth.__args__  # type: ignore[attr-defined]
 
 TRUST: frozenset[Assumption] = frozenset({"auth", "stable memory", "byzantine bound", "operator"})
-"""What the safety of a crash-tolerant asynchronous protocol needs: nothing of links or timing."""
+"""The assumptions that an asynchronous crash-tolerant protocol needs for safety. None concerns
+links or timing.
+"""
 
 LOCK_STEP: frozenset[Assumption] = TRUST | {
     "synchrony",
@@ -39,7 +41,9 @@ LOCK_STEP: frozenset[Assumption] = TRUST | {
     "crash bound",
     "crash-stop",
 }
-"""What the safety of a protocol in rounds needs: where silence speaks, it must not lie."""
+"""The assumptions that a synchronous protocol needs for safety, since it draws conclusions from the
+absence of messages.
+"""
 
 EVERYTHING: frozenset[Assumption] = frozenset(Assumption.__args__)  # type: ignore[attr-defined]
 
@@ -48,34 +52,34 @@ CARRIED: dict[Link, Assumption] = {
     "duplicating": "no duplication",
     "reordering": "fifo",
 }
-"""What links may do, and what a transport over such links can provide all the same."""
+"""For each link fault, the assumption that a transport can provide in spite of it."""
 
 PROVIDED: tuple[Assumption, ...] = (*CARRIED.values(), "synchrony")
-"""All that a transport can provide.  One that provides synchrony tells the layers above it when a
-round is over."""
+"""The assumptions that a transport can provide. One that provides synchrony signals the end of each
+round to the layers above it.
+"""
 
 
 @dataclass(frozen=True)
 class Model:
-    """The assumptions of a theory.
+    """The system model: a protocol's assumptions about timing, links and faults.
 
-    links       what links may do to messages; reordering is allowed unless they are "fifo"
+    links       the link faults that may occur; reordering is allowed unless links are "fifo"
     crashes     how many nodes may be down at the same time
-    byzantine   how many nodes may lie; one more that is down counts as a liar who keeps silent
-    auth        what a receiver knows of a sender
-    partitions  messages across a cut are held, or dropped
-    recovery    whether a crashed node may come back (with its stable fields)
-    delay       in timed worlds, how long a message may take (None: no bound is known)
-    drift       in timed worlds, how far the rate of a clock may be from 1
-    resilience  how many nodes it takes for each one that lies, and one more: 3 for n > 3f; 0 if any
-                number will do
-    gives_up    properties of the problem that are not promised: they may break inside the model
-    provides    what a transport makes of such links for the layers above it, such as "fifo"
-    capacity    how many messages of one kind a link holds.  If it is full, its sender takes nothing
-                that would make it send there.  None: any number
-    graph       which nodes have a link to which; by default each to all
-    among       the role whose faults are counted, such as Replica: any number of other nodes may
-                be down, or lie if some replicas may.  By default all nodes count
+    byzantine   how many nodes may be Byzantine; each crash beyond `crashes` counts as one
+    auth        how a receiver authenticates a sender
+    partitions  whether messages across a partition are held or dropped
+    recovery    whether a crashed node may recover, with its stable fields
+    delay       in timed models, the maximum message delay (None: unbounded)
+    drift       in timed models, the maximum deviation of a clock's rate from 1
+    resilience  k in the requirement n > kf, such as 3 for n > 3f; 0 if there is no such bound
+    gives_up    properties of the problem that are not guaranteed, even within the model
+    provides    the assumptions that a transport provides to the layers above it, such as "fifo"
+    capacity    how many messages of one type a link holds (None: unbounded); a node does not handle
+                an event that would make it send on a full link
+    graph       the network topology; by default the complete graph
+    among       the role whose faults are counted, such as Replica; by default all nodes. Any number
+                of other nodes may crash, or be Byzantine if some replicas may be
     """
 
     timing: Timing = "async"
@@ -98,24 +102,26 @@ class Model:
         for name, kind in (("timing", Timing), ("auth", Auth), ("partitions", Partitions)):
             if getattr(self, name) not in get_args(kind):
                 known = ", ".join(get_args(kind))
-                raise ValueError(f"{name} is one of {known}, not {getattr(self, name)!r}")
+                raise ValueError(f"{name} must be one of {known}, not {getattr(self, name)!r}")
         if self.capacity is not None and (self.capacity < 1 or self.timing == "rounds"):
-            raise ValueError("a link holds at least one message, and in rounds any number")
+            raise ValueError("capacity must be at least 1, and cannot be combined with rounds")
         if not set(LINKS).issuperset(self.links):
-            raise ValueError(f'links are some of {", ".join(LINKS)}, as in ("lossy",)')
+            raise ValueError(f'links must be a tuple of {", ".join(LINKS)}, as in ("lossy",)')
         if not set(PROVIDED).issuperset(self.provides):
             known = ", ".join(PROVIDED)
-            raise ValueError(f'a transport provides some of {known}, as in ("fifo",)')
+            raise ValueError(f'provides must be a tuple of {known}, as in ("fifo",)')
 
     @property
     def fifo(self) -> bool:
         return "fifo" in self.links
 
     def over(self, below: Model) -> Model:
-        """What a stack assumes whose upper part assumes this and whose lower part assumes `below`:
-        all that either of them does.  Raises ValueError if no world can be like that."""
+        """Return the model of a stack with this model on top of `below`.
+
+        It makes every assumption that either makes. Raises ValueError if they are incompatible.
+        """
         if {self.timing, below.timing} == {"rounds", "timed"}:
-            raise ValueError("one layer works in rounds and another one by clocks")
+            raise ValueError("cannot combine a layer that uses rounds with one that uses clocks")
         timed = [m for m in (self, below) if m.timing == "timed"]
         links: set[Link] = {*self.links} & {*below.links}
         if self.fifo or below.fifo:
@@ -138,8 +144,7 @@ class Model:
         )
 
     def carried(self, transport: Model) -> Model:
-        """What is left to assume of a network, if a transport brings the messages: it need not be
-        like what that provides."""
+        """Return this model without the network assumptions that `transport` provides."""
         spared = {link for link, a in CARRIED.items() if a in transport.provides}
         links = {*self.links, *spared} - ({"fifo"} if "fifo" in transport.provides else set())
         left = replace(self, links=tuple(link for link in LINKS if link in links))
@@ -148,8 +153,11 @@ class Model:
         return left
 
     def makes(self, assumption: Assumption) -> bool:
-        """Is it one of the assumptions of this theory?  A property that needs another one is not
-        promised here: two generals could agree, if only their messengers always came through."""
+        """Return whether the model makes this assumption.
+
+        A property that needs any other assumption is not guaranteed: the two generals could agree,
+        but only over reliable links.
+        """
         if assumption in self.provides:
             return True
         match assumption:

@@ -40,7 +40,7 @@ def _default(declared: object) -> Any:
 
 
 def _replacement(name: str, annotation: Any, value: object, on_disk: bool) -> str:
-    """Say how to declare and update an immutable field that starts with this value."""
+    """Explain how to declare and update an immutable field that starts with this value."""
     inner = get_args(annotation)
     known = inner and all(isinstance(k, type) and issubclass(k, Hashable) for k in inner)
     items = ", ".join(k.__name__ for k in inner) if known else ""
@@ -60,7 +60,7 @@ def _replacement(name: str, annotation: Any, value: object, on_disk: bool) -> st
 
 
 def _literal(value: object) -> str:
-    """Python source for the immutable equivalent of a value."""
+    """Return Python source for the immutable equivalent of a value."""
     if isinstance(value, bytearray | bytes):
         return repr(bytes(value))
     if isinstance(value, Mapping):

@@ -1,4 +1,4 @@
-"""What a setup makes, and what it is made of."""
+"""Types and helpers for a protocol's setup() and workload()."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ Nodes = Sequence[Role]
 
 
 class Layers(Mapping[Pid, Role]):
-    """What a setup takes from another protocol: a layer for each of its nodes.
+    """The nodes of another protocol, which setup() uses as layers.
 
-    `def setup(n: int = 3, omega: Layers = Layers("detectors/omega"))` gets the nodes of that
-    protocol, set up with the arguments that both know (here n), as `omega[pid]`.  A scenario may
-    put another protocol there, by its name.
+    In `def setup(n: int = 3, omega: Layers = Layers("detectors/omega"))`, `omega[pid]` is a node of
+    that protocol, set up with the arguments that both share (here n). A scenario may substitute
+    another protocol by name.
     """
 
     def __init__(self, protocol: str, nodes: Nodes = ()) -> None:
@@ -36,21 +36,20 @@ class Layers(Mapping[Pid, Role]):
 
 
 Ask = tuple[Pid, Input, *tuple[Input, ...]]
-"""Whom to ask for what; for more than one thing after the other, each when the one before is
-answered."""
+"""A node and the inputs to give it, each after the previous one has been answered."""
 
 
 def for_existing(nodes: Nodes, asks: Sequence[Ask]) -> list[Ask]:
-    """The part of a workload whose nodes are in this set-up."""
+    """Return the part of a workload that addresses nodes in this setup."""
     present = {node.pid for node in nodes}
     return [ask for ask in asks if ask[0] in present]
 
 
 def majority(members: Sequence[object]) -> int:
-    """How many of `members` are more than half of them."""
+    """Return the size of the smallest majority of `members`."""
     return len(members) // 2 + 1
 
 
 def pids(prefix: str, count: int) -> tuple[Pid, ...]:
-    """`count` names: p1, p2, ..."""
+    """Return `count` node names, such as p1, p2, p3."""
     return tuple(f"{prefix}{i}" for i in range(1, count + 1))

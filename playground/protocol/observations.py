@@ -1,7 +1,7 @@
-"""Ghost history: what an observer of a run remembers, though no node may see it.
+"""Observations: history (ghost) variables that properties can read but nodes cannot.
 
-An observation is a fold over the steps of a run.  A property names those that it needs, so a search
-carries no others.
+An observation is a fold over the steps of a run. A property lists the ones it needs, so that a
+search stores no others.
 """
 
 from __future__ import annotations
@@ -39,10 +39,10 @@ Told = tuple[tuple[Pid, Any], ...]
 
 
 class NodeStep(Record):
-    """One reaction of one node."""
+    """One node's handling of one event."""
 
     pid: Pid
-    event: Event | None  # None: it started, or recovered
+    event: Event | None  # None: start or recovery
     before: Role
     after: Role
     effects: Iterable[Effect]
@@ -57,29 +57,30 @@ _accepts_happening = keyword_alias("happening", "node_step")
 
 @dataclass(frozen=True)
 class Observation(Generic[F]):
-    """A set of facts that only grows: (pid, fact) for each fact seen so far."""
+    """A growing set of (pid, fact) pairs that is collected during a run."""
 
     kind: type[Any] | tuple[type[Any], ...]
 
     none: ClassVar[Any] = frozenset()
-    """What has been seen when nothing has happened."""
+    """The initial value, before any step."""
 
     @_accepts_happening
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, F]]:
-        """The facts that one reaction adds."""
+        """Return the facts that one node step adds."""
         raise NotImplementedError
 
     @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
-        """The facts seen after one more reaction."""
+        """Return the facts after one more node step."""
         new = self.see(node_step)
         return facts.union(new) if new and not facts.issuperset(new) else facts
 
 
 @dataclass(frozen=True)
 class _Between(Observation[F]):
-    """What passes between a node and its user, or between the layer called `of` and the role above
-    it; if many layers have that name, each event comes with the key of its layer."""
+    """An observation of the inputs and outputs of a node, or of its layer `of`. If that name has
+    many instances, each event is paired with its instance's key.
+    """
 
     of: str = ""
 
@@ -112,7 +113,7 @@ def _keyed(key: Path, event: Event | None) -> Any:
 
 
 class Trace(_Between[F]):
-    """What was asked and told, in order: the history of a service, as its clients see it."""
+    """An observation of inputs and outputs in order: the history that clients see."""
 
     none: ClassVar[Any] = ()
 
@@ -129,7 +130,7 @@ class Trace(_Between[F]):
         return self.longer(facts, new) if new else facts
 
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
-        """What has been told when this has been told, too."""
+        """Return the trace extended by new entries."""
         return (*told, *news)
 
 
@@ -184,7 +185,7 @@ class _Ever(Observation[F]):
 
 
 class InFlight(Observation[F]):
-    """Messages on their way.  They are in the network, so there is nothing to remember."""
+    """An observation of messages in flight. They are read from the network, so it has no state."""
 
     @_accepts_happening
     def grow(self, facts: Any, node_step: NodeStep) -> Any:
@@ -192,7 +193,7 @@ class InFlight(Observation[F]):
 
 
 def in_flight(kind: type[M]) -> InFlight[M]:
-    """The messages of this kind that are on their way, for `system.in_flight`."""
+    """Observe the messages of this type that are in flight, for `system.in_flight`."""
     return InFlight(kind)
 
 
@@ -201,9 +202,11 @@ def inputs(kind: type[I], *, inner: bool = True) -> Observation[I]: ...
 @overload
 def inputs(kind: type[I], of: str) -> Observation[Any]: ...
 def inputs(kind: type[I], of: str = "", inner: bool = True) -> Observation[Any]:
-    """Every input of this kind that was ever asked: (whom, input).  With `of` only what was asked
-    of the layer of that name: (whom, (key, input)), if many layers have it; with `inner=False` only
-    what was asked of the node as a whole."""
+    """Observe every input of this type, as (pid, input).
+
+    With `of`, only inputs to that layer count, as (pid, (key, input)) if it has many instances.
+    With `inner=False`, only inputs to the node as a whole count.
+    """
     return _Inputs(kind, of, inner)
 
 
@@ -212,35 +215,43 @@ def outputs(kind: type[O], *, inner: bool = True) -> Observation[O]: ...
 @overload
 def outputs(kind: type[O], of: str) -> Observation[Any]: ...
 def outputs(kind: type[O], of: str = "", inner: bool = True) -> Observation[Any]:
-    """Every output of this kind that was ever told, also by nodes that are down now.  With `of`
-    only what the layer of that name told: (who, (key, output)), if many layers have it; with
-    `inner=False` only what left the node."""
+    """Observe every output of this type, as (pid, output), including those of crashed nodes.
+
+    With `of`, only outputs of that layer count, as (pid, (key, output)) if it has many instances.
+    With `inner=False`, only outputs that leave the node count.
+    """
     return _Outputs(kind, of, inner)
 
 
 def sent(kind: type[M]) -> Observation[M]:
-    """Every message of this kind that a node really sent (a forgery is not): (sender, message)."""
+    """Observe every message of this type that a node sent, as (sender, message). Forged messages do
+    not count.
+    """
     return _Sent(kind)
 
 
 def trace(*kinds: type[Event], of: str = "") -> Trace[Any]:
-    """Every input and output of these kinds, in the order in which they happened: (pid, event).
-    With `Crashed` among them it also says when nodes went down.
+    """Observe the inputs and outputs of these types in global order, as (pid, event).
 
-    With `of` it is the history of the layer of that name, as the role above it sees it; if many
-    layers have that name, each event comes with the key of its layer: (pid, (key, event))."""
+    Include `Crashed` to record crashes. With `of`, the trace is the history of that layer as the
+    role above it sees it, as (pid, (key, event)) if it has many instances.
+    """
     return Trace(kinds, of)
 
 
 def traces(*kinds: type[Event], of: str = "") -> Trace[Any]:
-    """The same node by node, each in its own order.  Which of two nodes came first is not told, so
-    a search has far fewer histories to tell apart."""
+    """Observe the inputs and outputs of these types in the local order of each node.
+
+    Unlike `trace`, this omits the order between nodes, so a search has far fewer states.
+    """
     return _Traces(kinds, of)
 
 
 def ever(role: type[Role], *fields: str) -> Observation[Any]:
-    """Every value that a handler ever gave to this field, or to these: (pid, value), or
-    (pid, (value, value, ...)) with the values that they had together."""
+    """Observe every value that a handler assigns to a field, as (pid, value).
+
+    With several fields, the facts are (pid, (value, value, ...)) for values held at the same time.
+    """
     for field in fields:
         if field not in role.variables():
             raise TypeError(f"{role.__name__} has no variable {field!r} to observe")
@@ -248,14 +259,15 @@ def ever(role: type[Role], *fields: str) -> Observation[Any]:
 
 
 def granted(observation: Observation[Any], sees: Iterable[Observation[Any]]) -> None:
-    """Raises LookupError if a property looks at facts that it does not name: it would not be asked
-    again when they change."""
+    """Raise LookupError if a property reads an observation that is not in its `sees`, because it
+    would not be checked again when the observation changes.
+    """
     if observation not in sees:
-        raise LookupError("it looks at facts that its `sees` does not name, as in sees=[votes]")
+        raise LookupError("it reads an observation that is not in its `sees`; add it: sees=[votes]")
 
 
 def decisions(observed: Iterable[Observation[Any]]) -> list[Observation[Any]]:
-    """Those of them that see what was decided; [] if nothing is to be decided."""
+    """Return the observations that record decisions."""
     return [o for o in observed if _decides(o.kind)]
 
 

@@ -1,9 +1,9 @@
-"""Pictures: what a lecture would draw of a protocol, such as ballots against acceptors.
+"""Pictures: the diagrams that a lecture would draw, such as a table of ballots by acceptors.
 
-A picture is data, a table, a timeline or a network, made from the same facts that properties see.
-It is drawn anew at each step, on the screen, as text and as SVG, and what just changed is marked.
-Its `note`, a text or a Cell, stands below it.  The modules of problems have a picture for all
-protocols that solve them; a protocol may draw its own in its place.
+A picture is data (a table, a timeline or a network) computed from the same facts that properties
+read. It is redrawn at each step on the screen, as text or as SVG, with the latest changes
+highlighted. Its `note`, a string or a Cell, appears below it. Each problem module has a default
+picture, which a protocol may replace.
 """
 
 from __future__ import annotations
@@ -20,19 +20,20 @@ from playground.values import Instant, Record, text
 Mark = Literal["", "good", "bad", "warn", "dim", "strong"]
 
 LEADS, DOWN = " leads", " down"
-"""After the name of a node."""
+"""The suffixes that mark a node's name as leader or as crashed."""
 
 
 class Cell(Record):
-    """A value in a table that means something good, or bad; others stand there as they are."""
+    """A table value with a mark, such as "good" or "bad". Plain values need no Cell."""
 
     value: Any
     mark: Mark
 
 
 class Table(Record):
-    """Rows of values under the names of columns.  The first value of a row is its name.  Where
-    room is short, the columns named in `extras` are left out, the first one first."""
+    """A table with column headings. The first value of each row is its name. When space is short,
+    the columns in `extras` are dropped in that order.
+    """
 
     head: Sequence[str]
     rows: Sequence[Sequence[Any]]
@@ -48,26 +49,26 @@ def grid(
     note: str | Cell = "",
     extras: Sequence[str] = (),
 ) -> Table:
-    """A table of what is known of a row and a column together: `cells[ballot, "a1"]`."""
+    """Build a table from cells keyed by row and column, such as `cells[ballot, "a1"]`."""
     columns = [*columns]
     filled = [[row, *(cells.get((row, column), "") for column in columns)] for row in rows]
     return Table([corner, *columns], filled, note, extras)
 
 
 def of_nodes(system: System, table: Table, leaders: Iterable[str] = ()) -> Table:
-    """A table whose rows are nodes, with a sign at those that lead and those that are down."""
+    """Mark the leaders and the crashed nodes in a table whose rows are nodes."""
     signs = dict.fromkeys(leaders, LEADS) | dict.fromkeys(crashed(system), DOWN)
     rows = [[pid + signs.get(pid, ""), *rest] for pid, *rest in table.rows]
     return Table(table.head, rows, table.note, table.extras)
 
 
 def crashed(system: System) -> set[str]:
-    """The nodes that are down."""
+    """Return the nodes that are down."""
     return {node.pid for node in system.all(Role)} - {node.pid for node in system.up(Role)}
 
 
 class Bar(Record):
-    """Something that goes on from one event to another, counted from 0; None: to the present."""
+    """An interval between two event positions, counted from 0. An `end` of None means ongoing."""
 
     start: int
     end: int | None
@@ -76,21 +77,21 @@ class Bar(Record):
 
 
 class Timeline(Record):
-    """Bars beside the name of whom they are about."""
+    """A picture of intervals, with one named lane of bars per node or client."""
 
     lanes: Sequence[tuple[str, Sequence[Bar]]]
     note: str | Cell = ""
 
 
 def periods(told: Iterable[tuple[str, Any]], pid: str) -> list[tuple[int, int | None, Any]]:
-    """Each entry of one node in a trace, from its place there to that of the node's next one."""
+    """Return (start, end, entry) for each entry of a node in a trace; each lasts until its next."""
     own = [(at, entry) for at, (who, entry) in enumerate(told) if who == pid]
     ends = [*(at for at, _ in own[1:]), None]
     return [(start, end, entry) for (start, entry), end in zip(own, ends, strict=False)]
 
 
 class Arrow(Record):
-    """A link, or something on it: arrows with the same ends are drawn as one."""
+    """A link, or a label on it. Arrows with the same endpoints are drawn as one."""
 
     src: str
     dst: str
@@ -99,8 +100,9 @@ class Arrow(Record):
 
 
 class Network(Record):
-    """A graph: each node with the value that stands beside its name, and the arrows between them.
-    Nodes come in their order round a ring, row by row in a mesh, or the root of a tree first."""
+    """A picture of a graph: nodes with their labels, and arrows between them. List the nodes in
+    ring order, row by row for a mesh, or root first for a tree.
+    """
 
     nodes: Mapping[str, Any]
     arrows: Sequence[Arrow]
@@ -114,8 +116,9 @@ def network(
     arrows: Iterable[Arrow] = (),
     note: str | Cell = "",
 ) -> Network:
-    """The nodes of a system with links to their neighbours in `graph`, and `arrows` on top.  Beside
-    each node stands its state, or that it is down."""
+    """Build a Network from the links in `graph` and additional `arrows`. Each node is labelled with
+    its state, or as down.
+    """
     known = {**states, **dict.fromkeys(crashed(system), Cell("down", "bad"))}
     nodes = {node.pid: known.get(node.pid, "") for node in system.all(Role)}
     links = [Arrow(src, dst) for src in nodes for dst in graph.get(src, ()) if dst != src]
@@ -126,7 +129,7 @@ Drawing = Table | Timeline | Network
 
 
 class Picture(Record):
-    """A named picture; `sees` are the observations that it is made from."""
+    """A named picture. `sees` lists the observations that it reads."""
 
     name: str
     draw: Callable[[System], Drawing]
@@ -137,8 +140,10 @@ class Picture(Record):
 def picture(
     sees: Sequence[Observation[Any]] = (),
 ) -> Callable[[Callable[[System], Drawing]], Picture]:
-    """`@picture(sees=[votes])` over a function that takes a System and returns a Table, a
-    Timeline or a Network.  Its docstring says what is to be seen."""
+    """Declare a picture: a function that takes a System and returns a Table, Timeline or Network.
+
+    Write `@picture(sees=[votes])` above it. Its docstring is the caption.
+    """
     if callable(sees):
         raise TypeError("@picture needs parentheses, as in @picture()")
     # Messages in flight need no observer, and one would keep long runs off their fast path.
@@ -156,7 +161,7 @@ def token_ring(
     holders: Sequence[str],
     tokens: Iterable[tuple[str, str, Any]],
 ) -> Network:
-    """A ring with those that hold a token, and the tokens in flight."""
+    """Draw a ring with the token holders and the tokens in flight."""
     graph = {pid: [ring[(at + 1) % len(ring)]] for at, pid in enumerate(ring)}
     held = Cell("[token]", "good" if len(holders) == 1 else "bad")
     arrows = [Arrow(src, dst, "[token]") for src, dst, _ in tokens]
@@ -164,18 +169,18 @@ def token_ring(
 
 
 def own_clocks(system: System, pids: Iterable[str]) -> Cell:
-    """A note that says what the clock of each of these nodes shows."""
+    """Return a note that shows the local time of each of these nodes."""
     times = ", ".join(f"{pid} at {on_the_clock(system.local_time(pid))}" for pid in pids)
-    return Cell(f"own clocks: {times}", "dim")
+    return Cell(f"local clocks: {times}", "dim")
 
 
 def on_the_clock(time: Instant) -> str:
-    """8.18, which is easier to compare than 90/11."""
+    """Format a time as a decimal, since 8.18 is easier to compare than 90/11."""
     return text(round(time, 2))
 
 
 def lease_table(system: System, pids: Sequence[str], owners: Sequence[str]) -> Table:
-    """The clock of each node, and those that believe they own a lease."""
+    """Return a table of each node's local time and whether it believes that it holds the lease."""
     owns = Cell("owns", "good") if len(owners) == 1 else Cell("owns ✗", "bad")
-    clocks = ["own clock", *(on_the_clock(system.local_time(pid)) for pid in pids)]
+    clocks = ["local clock", *(on_the_clock(system.local_time(pid)) for pid in pids)]
     return Table(["", *pids], [clocks, ["lease", *(owns if p in owners else "" for p in pids)]])

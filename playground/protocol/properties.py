@@ -1,4 +1,4 @@
-"""Properties of a whole system: what must always, or eventually, be true of it."""
+"""Safety and liveness properties of a whole system."""
 
 from __future__ import annotations
 
@@ -20,33 +20,34 @@ R = TypeVar("R", bound=Role)
 
 
 class System(Protocol):
-    """What a property may look at."""
+    """The read-only view of the system that a property receives."""
 
     def all(self, role: type[R]) -> Sequence[R]:
-        """The nodes of a role, in the order of setup, up or down."""
+        """Return all nodes of a role, up or down, in setup order."""
 
     def up(self, role: type[R]) -> Sequence[R]:
-        """Those that are up."""
+        """Return the nodes of a role that are up."""
 
     def correct(self, role: type[R]) -> Sequence[R]:
-        """Those that nobody has corrupted, up or down."""
+        """Return the nodes of a role that are not corrupted, whether up or down."""
 
     def local_time(self, pid: Pid) -> Instant:
-        """What the clock of a node shows.  Only where timing is "timed" there are clocks."""
+        """Return the time on a node's local clock. Requires the timing model "timed"."""
 
     def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
-        """The facts that an observer has gathered.  The property must name it in `sees`."""
+        """Return the facts of an observation, which the property must list in `sees`."""
 
     def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
-        """What was asked and told, in order.  The property must name the trace in `sees`."""
+        """Return the events of a trace in order. The property must list the trace in `sees`."""
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """Sender, receiver and message, for each copy that is on its way.  The property must name
-        `messages` in `sees`, as in sees=[transfers] for transfers = in_flight(Transfer)."""
+        """Return (sender, receiver, message) for each message in flight. The property must list
+        `messages` in `sees`, as in sees=[transfers] for transfers = in_flight(Transfer).
+        """
 
 
 class Clash(str):
-    """A false verdict that says which facts clash."""
+    """A false verdict with a message that explains the violation."""
 
     __slots__ = ()
 
@@ -62,17 +63,17 @@ Excuse = Literal["crash", "permanent crash", "loss", "suspicion", "traitor"]
 
 @dataclass(frozen=True)
 class Property:
-    """A named property.
+    """A named safety or liveness property.
 
     label    its name in the literature, such as "Leader Completeness"; for display only
     ids      short codes, such as "PX.S1", that are accepted wherever the name is
     sees     the observations that its check reads
-    needs    the assumptions it depends on: broken without leaving any of them, it is a bug
-    lasting  of a goal: once reached it must stay so; else it may open again, as "everybody who is
-             up has decided" does when one more comes up
-    check    takes a System; for kind "between" the System before and the one after a step
-    each     if given, the property speaks of every node of this role on its own, and its check
-             takes nodes instead of Systems: whoever watches a run need not look at all of them
+    needs    the assumptions it depends on; a violation while all of them hold is a bug
+    lasting  whether a goal must stay true once reached; if not, it may become false again, as
+             "every running node has decided" does when a node recovers
+    check    takes a System, or for kind "between" the Systems before and after a step
+    each     a role whose nodes the property constrains one by one; `check` then takes nodes instead
+             of Systems, and only nodes that changed need to be checked
     """
 
     name: str
@@ -88,14 +89,14 @@ class Property:
     label: str = ""
 
     def __post_init__(self) -> None:
-        """Warns of what is no assumption: nobody can leave it, so the property does not need it."""
+        """Warn about unknown assumptions, which no action can violate."""
         if self.needs <= EVERYTHING:
             return
-        from difflib import get_close_matches  # where nothing is wrong nobody waits for it
+        from difflib import get_close_matches  # imported late to keep start-up fast
 
         for strange in sorted(self.needs - EVERYTHING):
             near = get_close_matches(strange, EVERYTHING, 1) or [", ".join(sorted(EVERYTHING))]
-            warn(f"{self.name} needs {strange!r}, and there is only {near[0]}", stacklevel=4)
+            warn(f"{self.name} needs unknown assumption {strange!r}; use {near[0]}", stacklevel=4)
 
     def known_as(
         self, *ids: str, needs: Iterable[Assumption] | None = None, label: str = ""
@@ -105,21 +106,21 @@ class Property:
         return replace(self, ids=ids, needs=needed, label=label or self.label)
 
     def unless(self, *excuses: Excuse) -> Property:
-        """Return the same goal, which the fuzzer does not expect after any of these faults."""
+        """Return the same goal, which the fuzzer does not require after any of these faults."""
         if self.kind != "eventually":
-            raise TypeError(f"{self.name} is not a goal; a safety property names what it `needs`")
+            raise TypeError(f"{self.name} is not a goal; for a safety property, use `needs`")
         if not set(excuses) <= set(get_args(Excuse)):
-            raise ValueError(f"unless takes some of: {', '.join(get_args(Excuse))}")
+            raise ValueError(f"unless() takes any of: {', '.join(get_args(Excuse))}")
         return replace(self, excuses=frozenset(excuses))
 
     def __call__(self, *systems: System) -> Verdict:
-        # `tampered` is no part of System, which users may implement in their tests.
+        # `tampered` is not part of System, which users may implement in their tests.
         if not getattr(systems[-1], "tampered", False):
             return self._evaluate(systems)
         try:
             return bounded(lambda: self._evaluate(systems))
         except Exception as error:  # noqa: BLE001 - a forged value may break any check
-            return Clash(f"tampering left a state that it cannot check: {in_plain_words(error)}")
+            return Clash(f"cannot be checked after tampering: {in_plain_words(error)}")
 
     def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:
@@ -130,8 +131,9 @@ class Property:
         return True
 
     def why(self, verdict: Verdict) -> str:
-        """What is wrong when the verdict is false: the facts that clash, or what should be true.
-        It is a plain text, which is not false as a clash is."""
+        """Explain a false verdict by its Clash, or else by the first line of the docstring. The
+        result is a plain string, which unlike a Clash is truthy.
+        """
         if isinstance(verdict, Clash):
             return str(verdict)
         return self.doc.split("\n")[0].removesuffix(".") or self.name
@@ -163,9 +165,9 @@ def _whole_nodes(system: System) -> Iterator[Role]:
 
 
 def _said(verdict: Verdict | None) -> Verdict:
-    """Raises TypeError for a check that forgets to return."""
+    """Return the verdict, or raise TypeError if the check returned None."""
     if verdict is None:
-        raise TypeError("it returned None, and neither True, nor False, nor a Clash")
+        raise TypeError("it returned None; return True, False or a Clash")
     return verdict
 
 
@@ -196,46 +198,61 @@ def _decorator(
 
 
 always = _decorator("always", TRUST)
-"""`@always("PX.S1", sees=[votes])`: a safety property, true in every reachable state.
-`@always(each=Acceptor)` over `def f(acceptor)` is one of every acceptor on its own."""
+"""Declare an invariant: a safety property that holds in every reachable state.
+
+Write `@always("PX.S1", sees=[votes])` above `def f(system)`, or `@always(each=Acceptor)` above `def
+f(acceptor)` to check each acceptor separately.
+"""
 
 between = _decorator("between", TRUST)
-"""`@between("PX.S3")` over `def f(before, after)`: true of every two successive states."""
+"""Declare a safety property of every pair of successive states.
+
+Write `@between("PX.S3")` above `def f(before, after)`.
+"""
 
 eventually = _decorator("eventually", EVERYTHING)
-"""`@eventually("PX.L1")`: a goal.  Once reached it must stay so, unless `lasting=False`."""
+"""Declare a goal: a liveness property.
+
+Write `@eventually("PX.L1")` above `def f(system)`. Once reached, the goal must stay true unless
+`lasting=False`.
+"""
 
 
 def never_changes(
     role: type[Role], field: str, *ids: str, unset: Any = None, label: str = ""
 ) -> Property:
-    """Once it is set, the field keeps its value, also across a crash and a recovery."""
+    """Return the property that a field never changes once set, even across a crash."""
 
     def check(old: Role, new: Role) -> Verdict:
         was, now = getattr(old, field), getattr(new, field)
         if was != unset and was != now:
-            return Clash(f"{old.pid}.{field} was {was} and is {now}")
+            return Clash(f"{old.pid}.{field} changed from {was} to {now}")
         return True
 
     doc = f"{role.__name__}.{field} never changes once it is set."
+    label = label or f"Write-once {field.replace('_', ' ')}"
     return Property(
         f"{field}_never_changes", "between", check, ids, doc=doc, each=role, label=label
     )
 
 
 def monotone(role: type[Role], field: str, *ids: str, label: str = "") -> Property:
-    """The field never decreases, also across a crash and a recovery."""
+    """Return the property that a field never decreases, even across a crash."""
 
     def check(old: Role, new: Role) -> Verdict:
         was, now = getattr(old, field), getattr(new, field)
         return now >= was or Clash(f"{old.pid}.{field} fell from {was} to {now}")
 
     doc = f"{role.__name__}.{field} never decreases."
+    label = label or f"Monotonic {field.replace('_', ' ')}"
     return Property(f"{field}_monotone", "between", check, ids, doc=doc, each=role, label=label)
 
 
 def at_most_one(verb: str, facts: Iterable[tuple[Pid, Any]]) -> Verdict:
-    """No two facts differ: `at_most_one("decided", ...)` else tells who clashes with whom."""
+    """Check that all (pid, value) facts have the same value.
+
+    Otherwise `at_most_one("decided", ...)` returns a Clash such as "p1 decided A, p2 decided B".
+    """
     told = list(facts)
     if len({value for _, value in told}) <= 1:
         return True
@@ -246,8 +263,10 @@ def at_most_one(verb: str, facts: Iterable[tuple[Pid, Any]]) -> Verdict:
 
 
 def at_most_one_per(thing: str, verb: str, facts: Iterable[tuple[Any, Pid, Any]]) -> Verdict:
-    """No two facts about the same thing differ: `at_most_one_per("slot", "commits", ...)` takes
-    slots, each with a node and with what that node commits there."""
+    """Check that (key, pid, value) facts with the same key have the same value.
+
+    For example, `at_most_one_per("slot", "commits", ...)` takes (slot, pid, command) triples.
+    """
     about: dict[Any, list[tuple[Pid, Any]]] = {}
     for one, pid, value in facts:
         about.setdefault(one, []).append((pid, value))

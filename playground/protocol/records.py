@@ -12,15 +12,15 @@ from playground.values import text
 
 
 class Record(values.Record, cache_hash=True):
-    """A value with named fields, compared by type and contents.
+    """An immutable value with named fields, compared by type and contents.
 
-    `class Op(Record): client: Pid; seq: int`.  With `class Stamp(Record, order=True)` records are
-    compared by `<` as well, field by field, as tuples are.
+    Example: `class Op(Record): client: Pid; seq: int`. With `class Stamp(Record, order=True)`,
+    records are also ordered field by field, like tuples.
     """
 
     @classmethod
     def names(cls) -> tuple[str, ...]:
-        """The names of the fields, in the order of the record."""
+        """Return the field names in declaration order."""
         return cls.__struct_fields__
 
     def __iter__(self) -> Iterator[Any]:

@@ -1,15 +1,15 @@
-"""The problem of a register: what is asked, what is told, and what must be true of it.
+"""Read/write registers and key-value stores, with their consistency models.
 
-A register holds one value, None at first, and clients write and read it.  A store holds many of
-them, each under a key.  Each client does one thing at a time: if it is asked for another one, it
-gives up what it has begun, and nobody knows whether that took effect; so it is when it crashes.
+A register holds one value, initially None. A store holds one register per key. A client runs one
+operation at a time: if it starts another or crashes, it abandons the pending one, whose outcome is
+then unknown.
 
-The properties judge the history of the operations alone, as the clients saw it, so they hold or
-break alike for every protocol that solves the problem.  From the weakest to the strongest: safe,
-regular, atomic.  A causal store is none of these; it promises less of time, and more of several
-keys together: the four guarantees of a session, and more.  What is sequential is fifo and causal;
-but of these two neither is the other, as fifo wants one order of all writes for each client.
-(Causal memory in the strict sense wants that as well.)
+The properties depend only on the history of operations that the clients observed, so they apply to
+any register protocol. From weakest to strongest, a register is safe, regular or atomic. Causal
+consistency is incomparable with these: it guarantees less about real time and more across keys,
+including the four session guarantees. Sequential consistency implies both FIFO (PRAM) and causal
+consistency. Neither of those two implies the other here, because FIFO requires one order of all
+writes per client. (Causal memory in the strict sense requires that too.)
 
 Source  Lamport, On interprocess communication (1986); Herlihy and Wing, Linearizability (1990);
         Ahamad et al., Causal memory (1995).
@@ -40,18 +40,18 @@ Key = str
 
 @one_at_a_time
 class Write(Input):
-    """From now on, let the register hold this."""
+    """Write a value to the register."""
 
     value: Value
 
 
 @one_at_a_time
 class Read(Input):
-    """What does the register hold?"""
+    """Read the register."""
 
 
 class Put(Write):
-    """Write, to the register under this key."""
+    """Write a value under a key."""
 
     key: Key
 
@@ -60,28 +60,28 @@ label_as(Put, "{key}={value}")
 
 
 class Get(Read):
-    """Read, from the register under this key."""
+    """Read the value under a key."""
 
     key: Key
 
 
 @answers(Write, text="written")
 class Written(Decision):
-    """The write is done."""
+    """The write has completed."""
 
     value: Value
 
 
 @answers(Read, text="returned {value}")
 class Returned(Decision):
-    """What was read; None if nothing has been written yet."""
+    """The result of a read; None if nothing has been written yet."""
 
     value: Value | None
 
 
 class _Operations(Trace[Any]):
     def longer(self, told: Told, news: Iterable[tuple[Pid, Any]]) -> Told:
-        """With a crash only where it cuts an operation short."""
+        """Extend the trace, recording a crash only if it interrupts an operation."""
         for pid, event in news:
             if type(event) is not Crashed or isinstance(dict(told).get(pid), Input):
                 told = (*told, (pid, event))
@@ -89,105 +89,103 @@ class _Operations(Trace[Any]):
 
 
 operations = _Operations((Write, Read, Written, Returned, Crashed))
-"""What clients asked, and what they were answered, in order."""
+"""The clients' invocations and responses, in order."""
 
 
 PATIENCE = 5_000
-"""So many configurations are tried to refute an order; what takes more counts as not refuted."""
+"""The maximum number of configurations tried; beyond it, a history counts as consistent."""
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Safe Register")
 def safe(system: System) -> Verdict:
-    """A read that overlaps no write returns what was written last."""
+    """A read that overlaps no write returns the last value written."""
     return _judged(registers.safe, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Regular Register")
 def regular(system: System) -> Verdict:
-    """A read returns what was written last before it, or what a write that overlaps it writes."""
+    """A read returns the last value written before it, or the value of a concurrent write."""
     return _judged(registers.regular, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Linearizability")
 def atomic(system: System) -> Verdict:
-    """Each operation seems to take effect at one moment between its call and its answer."""
+    """Each operation appears to take effect at one instant between invocation and response."""
     return _judged(registers.atomic, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Causal Consistency")
 def causal(system: System) -> Verdict:
-    """Nobody reads a value that is older than something it already knows, from itself or from
-    others."""
+    """No client reads a value that is superseded by a write in its causal past."""
     return _judged(causality.causal, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Sequential Consistency")
 def sequential(system: System) -> Verdict:
-    """One order of all operations explains all answers, and keeps each client's own order."""
+    """One total order of all operations explains all results and respects each client's order."""
     return _judged(lambda told: orders.sequential(told, Register(), most=PATIENCE), system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="FIFO Consistency")
 def fifo(system: System) -> Verdict:
-    """Everybody sees the writes of a client in the order in which it made them."""
+    """Every client sees another client's writes in the order in which they were issued."""
     return _judged(lambda told: orders.fifo(told, Register(), most=PATIENCE), system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Read Your Writes")
 def read_your_writes(system: System) -> Verdict:
-    """A client reads what it has written itself, or something newer."""
+    """A client reads its own latest write, or a newer one."""
     return _judged(causality.read_your_writes, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Monotonic Reads")
 def monotonic_reads(system: System) -> Verdict:
-    """A client that has read something reads that again, or something newer."""
+    """A client never reads an older value than it has read before."""
     return _judged(causality.monotonic_reads, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Monotonic Writes")
 def monotonic_writes(system: System) -> Verdict:
-    """A client that sees a write also sees what the writer had written before."""
+    """A client that sees a write also sees the writer's earlier writes."""
     return _judged(causality.monotonic_writes, system)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Writes Follow Reads")
 def writes_follow_reads(system: System) -> Verdict:
-    """A client that sees a write also sees what the writer had read before."""
+    """A client that sees a write also sees the writes that the writer had read before."""
     return _judged(causality.writes_follow_reads, system)
 
 
-@eventually(sees=[operations], lasting=False)
+@eventually(sees=[operations], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every client that is up has an answer to what it asked last."""
+    """Every running client has a response to its last request."""
     return not waiting(system)
 
 
 @picture(sees=[operations])
 def operations_over_time(system: System) -> Timeline:
-    """What each client did, and when."""
+    """Each client's operations over time."""
     return _over_time(system.told(operations))
 
 
-@lru_cache(maxsize=8)  # it is drawn at every key, and most steps add nothing to the history
+@lru_cache(maxsize=8)  # redrawn on every key press, and most steps leave the history unchanged
 def _over_time(told: Told) -> Timeline:
     return timeline(history_of(told))
 
 
 def timeline(told: History, excused: Container[int] = ()) -> Timeline:
-    """The picture of a history; reads that were invoked at the `excused` places are not judged."""
+    """Draw a history. Reads invoked at the `excused` positions are not checked."""
     return over_time(told, registers.atomic, excused)
 
 
 def waiting(system: System) -> list[Pid]:
-    """The clients that are up and have no answer to what they asked last, if they have not been
-    down since."""
+    """Return the running clients with a pending request that no crash has interrupted."""
     last = dict(system.told(operations))
     return [client.pid for client in system.up(Role) if isinstance(last.get(client.pid), Input)]
 
 
 def history_of(told: Iterable[tuple[Pid, Event]]) -> History:
-    """The operations of a trace, as intervals.  What was given up is of unknown outcome."""
+    """Convert a trace to a history of operations. Abandoned operations have an unknown outcome."""
     recorder = history.Recorder()
     busy: set[Pid] = set()
     for pid, event in told:
@@ -196,7 +194,7 @@ def history_of(told: Iterable[tuple[Pid, Event]]) -> History:
                 recorder.info(pid)
             busy.add(pid)
             _call(recorder, pid, event)
-        elif pid in busy and type(event) is not Crashed:  # else nobody waits for an answer
+        elif pid in busy and type(event) is not Crashed:  # otherwise no operation is pending
             busy.remove(pid)
             recorder.ok(pid, event.value if isinstance(event, Returned) else history.UNKNOWN)
     return recorder.history()

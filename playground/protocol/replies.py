@@ -85,7 +85,7 @@ def carries(field: str) -> Callable[[In], In]:
 
 
 def _mark(kind: type, name: str, value: Any) -> None:
-    """Dunder names cannot collide with the fields of an event."""
+    """Set an attribute on an event class. Dunder names cannot collide with its fields."""
     setattr(kind, name, value)
 
 

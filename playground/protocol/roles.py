@@ -1,4 +1,4 @@
-"""Roles: what a node remembers, and how it reacts."""
+"""Roles: the state and the event handlers of a node."""
 
 from __future__ import annotations
 
@@ -88,9 +88,12 @@ class _Record:
 
 
 class Role(_Record):
-    """One kind of process.  A field without default is a constant, with `stable(...)` it survives
-    a crash, and with a plain default it is forgotten in a crash.  Fields hold immutable values, and
-    only the node's own handlers may rebind them."""
+    """The base class of every kind of process.
+
+    A field without a default is a constant. A field with a plain default is volatile and is reset
+    by a crash; one declared with `stable(...)` survives. Fields hold immutable values, and only the
+    node's own handlers may assign them.
+    """
 
     pid: Pid
     handlers: ClassVar[dict[type[Event], str]] = {}
@@ -99,11 +102,11 @@ class Role(_Record):
     layers: ClassVar[tuple[str, ...]] = ()
     _first_values: ClassVar[dict[str, First]] = {}
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
-    _given: ClassVar[tuple[str, ...]] = ()  # variables whose first value setup() gives
-    _makers: ClassVar[dict[str, Callable[[Any, Any], Any]]] = {}  # of names with many layers
-    _over: ClassVar[dict[str, str]] = {}  # layers whose messages travel by another one
-    _hears: ClassVar[dict[Heard, str]] = {}  # handlers of what one layer outputs
-    _ignores: ClassVar[frozenset[Pid]] = frozenset()  # to whom a traitor sends nothing
+    _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises
+    _makers: ClassVar[dict[str, Callable[[Any, Any], Any]]] = {}  # factories of `layers()` fields
+    _over: ClassVar[dict[str, str]] = {}  # the transport of each layer that has one
+    _hears: ClassVar[dict[Heard, str]] = {}  # handlers for the outputs of a named layer
+    _ignores: ClassVar[frozenset[Pid]] = frozenset()  # nodes to which a traitor sends nothing
 
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
@@ -119,8 +122,8 @@ class Role(_Record):
         cls._given = tuple(f.name for f in declared if is_given(f, cls._assigned))
         for f in declared:
             if f.name in own and f.name in cls._given and "given" not in f.metadata:
-                said = f"{cls.__name__}.{f.name} is assigned, so it is no constant: declare"
-                warn(f"{said} {f.name}: ... = from_setup(), or give it a first value", stacklevel=2)
+                said = f"{cls.__name__}.{f.name} is assigned, so it is not a constant: declare"
+                warn(f"{said} {f.name}: ... = from_setup(), or give it a default", stacklevel=2)
         firsts = {f.name: first_value(f, f.name in cls._given) for f in declared}
         cls._first_values = {name: first for name, first in firsts.items() if first}
         below = {f.name: f.metadata for f in fields(cls) if "layer" in f.metadata}
@@ -137,7 +140,7 @@ class Role(_Record):
 
     @classmethod
     def _check_names(cls) -> None:
-        """Raises TypeError for a name that means something else, and for one that means nothing."""
+        """Raise TypeError for a name that shadows a Role method or refers to an unknown layer."""
         for name in (*cls.names(), *own_handlers(cls, cls._makers).values()):
             if name not in _YIELDING and callable(getattr(Role, name, None)):
                 said = f"needs another name: every Role has a {name}()"  # `start` would run unasked
@@ -148,12 +151,12 @@ class Role(_Record):
 
     @classmethod
     def names(cls) -> tuple[str, ...]:
-        """The names of the fields, in the order of the class."""
+        """Return the field names in declaration order."""
         return tuple(f.name for f in fields(cls))
 
     @classmethod
     def variables(cls) -> tuple[str, ...]:
-        """The names of the fields that can change, in the order of the class."""
+        """Return the names of the fields that can change, in declaration order."""
         return tuple(cls._first_values)
 
     def blank(self) -> dict[str, Any]:
@@ -162,20 +165,21 @@ class Role(_Record):
         return {name: getattr(initial, name) for name in self.variables()}
 
     def start(self) -> None:
-        """Called once, when the system starts."""
+        """Initialise the node. Called once, when the system starts."""
 
     def recover(self) -> None:
-        """Called when the node comes back from a crash, its volatile fields reset."""
+        """Resume after a crash. Called on recovery, after the volatile fields have been reset."""
 
     def send(self, message: Message, to: Pid | Iterable[Pid]) -> None:
-        """Send to one node, or to each of several in the order of their names.  What a node sends
-        to itself it handles right after this step."""
+        """Send a message to one node, or to several in the order of their names. A node handles a
+        message to itself immediately after the current handler.
+        """
         effects = self._running(Message, message)
         if isinstance(to, str):
             effects.append(Send(to, message))
         else:
             pids = sorted(to)
-            if len(pids) > 8:  # with fewer it hardly matters, and a search sends all the time
+            if len(pids) > 8:  # natural order is slow, and rarely differs for fewer nodes
                 pids = naturally(pids)
             effects.extend([Send(pid, message) for pid in pids])
 
@@ -184,39 +188,47 @@ class Role(_Record):
     @overload
     def request(self, layer: str, key: Any, asked: Input, /) -> None: ...
     def request(self, layer: str, *given: Any, asked: Any = None) -> None:
-        """Ask something of a layer below; it reacts right after this handler.  Where many layers
-        have that name, the key says which one.  To a layer that works in rounds you may also say
-        that one is over: `Tick()`."""
+        """Pass an input to a lower layer, which handles it immediately after this handler.
+
+        If the layer has many instances, `key` selects one. Passing `Tick()` to a round-based layer
+        ends its round.
+        """
         *key, event = given if asked is None else (*given, asked)
         effects = self._running() if isinstance(event, Tick) else self._running(Input, event)
         if layer not in self.layers or len(key) != (layer in self._makers):
             like = f"({layer!r}, {'key, ' * (layer in self._makers)}{type(event).__name__}(...))"
             known = ", ".join(self.layers) or "none"
-            raise TypeError(f"the layers are {known}; ask one by self.request{like}")
+            raise TypeError(f"the layers are {known}; call self.request{like}")
         effects.append(Request(layer, event, tuple(key)))
 
     def set_timer(self, timer: Timer, after: Instant | int = 0) -> None:
-        """Where there is time the timer goes off when so much has passed by the own clock; without,
-        it may go off any time."""
+        """Set a timer. In a timed model it fires `after` this long on the local clock; otherwise it
+        may fire at any time.
+        """
         effects = self._running(Timer, timer)
         effects.append(SetTimer(timer, Instant(after)) if after else SetTimer(timer))
 
     def restart_timer(self, timer: Timer) -> None:
-        """Let the live schedule count a running timer down anew, without adding a crash point.
-        This never moves a deadline on the node's own clock: for that, call `set_timer` again."""
+        """Restart the live schedule's countdown of a running timer, without adding a crash point.
+
+        This never moves a deadline on the node's local clock; for that, call `set_timer` again.
+        """
         self._running(Timer, timer).append(RestartTimer(timer))
 
     def choose(self, *options: Choice) -> None:
-        """One of these happens to the node next, before anything else does: a face of a coin, a
-        partner to gossip with.  The user picks it, or a seed does; a search tries all."""
+        """Make a nondeterministic choice, such as a coin toss or a gossip partner.
+
+        One of the options is the node's next event. The user or a seed picks it; a search tries
+        all.
+        """
         if not options:
-            raise ValueError("there is nothing to choose from")
+            raise ValueError("choose() needs at least one option")
         for option in options:
             self._running(Choice, option)
         self._running().append(Choose(options))
 
     def local_time(self) -> Instant:
-        """What the own clock shows now.  Only where timing is "timed" there are clocks."""
+        """Return the time on the local clock. Requires the timing model "timed"."""
         self._running()
         clock: Instant | None = getattr(self, "_clock", None)
         if clock is None:
@@ -224,15 +236,17 @@ class Role(_Record):
         return clock
 
     def cancel_timer(self, timer: Timer) -> None:
+        """Cancel a timer, if it is set."""
         self._running(Timer, timer).append(CancelTimer(timer))
 
     def output(self, output: Output) -> None:
-        """Tell the layer above."""
+        """Report an output to the layer above."""
         self._running(Output, output).append(Emit(output))
 
     def original(self) -> Signed[Any]:
-        """The message that the handler is running for, as its sender has signed it: to keep, or to
-        show to others.  Only a `class Prepare(Message, signed=True)` has one."""
+        """Return the message being handled with its sender's signature, to store or forward. The
+        message class must be declared with `signed=True`.
+        """
         self._running()
         original: Signed[Any] | None = getattr(self, "_original", None)
         if original is None:
@@ -240,18 +254,18 @@ class Role(_Record):
         return original
 
     def sign(self, body: B) -> Signed[B]:
-        """What everybody can see that this node has said, also when others pass it on."""
+        """Sign a value. Any node can verify the signature, even after forwarding."""
         return Signed(body, self.pid)
 
     def tag(self, body: Any, to: Iterable[Pid]) -> Tagged:
-        """What each of these can see that this node has said; but it can't prove it to others."""
+        """Authenticate a value with one MAC per node in `to`; only that node can verify it."""
         return Tagged(body, self.pid, frozenset(to))
 
     def _running(self, kind: type[Any] = object, given: object = None) -> list[Effect]:
         if self._effects is None:
             raise AttributeError(f"{self.pid} can only act inside its own handlers")
         if not isinstance(given, kind):
-            raise TypeError(f"{given!r} is no {kind.__name__}, such as Hello()")
+            raise TypeError(f"{given!r} is not an instance of {kind.__name__}, such as Hello()")
         return self._effects
 
     def __post_init__(self) -> None:
@@ -263,7 +277,7 @@ class Role(_Record):
         _reset(self, [name for name in self._first_values if name not in state])
 
     def __getstate__(self) -> dict[str, Any]:
-        """Without its hash, which is another one in another process."""
+        """Omit the cached hash, which differs between processes."""
         return self.__dict__
 
     def __setstate__(self, state: dict[str, Any]) -> None:
@@ -275,7 +289,7 @@ class Role(_Record):
         value = fixed(value)
         if name not in state:  # the constructor sets each field once
             if hasattr(self, "_effects"):
-                hint = f"a field has a type, as in {name}: int = 0"
+                hint = f"declare it with a type, as in {name}: int = 0"
                 raise AttributeError(f"{type(self).__name__} declares no field {name!r}; {hint}")
         else:
             effects = getattr(self, "_effects", None)
@@ -299,7 +313,7 @@ _original: Any = vars(_Record)["_original"]
 
 def _mutable(node: Role, name: str, value: object) -> TypeError:
     kind = type(value)
-    said = f"a {kind.__name__} could change unseen; hold {_MUTABLE[kind]}"
+    said = f"a {kind.__name__} is mutable; use {_MUTABLE[kind]}"
     return TypeError(f"{type(node).__name__}.{name}: {said}")
 
 
@@ -313,7 +327,7 @@ def _hash(self: Role) -> int:
 
 
 def awake(node: R) -> tuple[R, list[Effect]]:
-    """A copy of `node` that may change and act, and the list that its effects go to."""
+    """Return a mutable copy of `node`, and the list that collects its effects."""
     copy = object.__new__(type(node))
     copy.__dict__.update(node.__dict__)
     effects: list[Effect] = []
@@ -322,10 +336,10 @@ def awake(node: R) -> tuple[R, list[Effect]]:
 
 
 def twin(node: R) -> R:
-    """A copy of a node in the middle of its handler: what it does is not done by the node."""
+    """Copy a node during its handler. The copy's effects do not reach the original."""
     copy, _ = awake(node)
     for slot in (_local_time, _original):
-        with suppress(AttributeError):  # it has no clock, or runs for no signed message
+        with suppress(AttributeError):  # no clock, or no signed message
             slot.__set__(copy, slot.__get__(node))
     return copy
 
@@ -337,19 +351,19 @@ def acted(
     clock: Instant | None = None,
     original: Signed[Any] | None = None,
 ) -> tuple[R, list[Effect]]:
-    """The node after one of its handlers, and what it did.  Raises what the handler raises."""
+    """Run a handler and return the new node and its effects. Exceptions propagate."""
     copy, effects = awake(node)
     if clock is not None:
         _local_time.__set__(copy, clock)
     if original is not None:
         _original.__set__(copy, original)
     getattr(copy, handler)(*map(fixed, args))
-    _effects.__set__(copy, None)  # it can't change any more
+    _effects.__set__(copy, None)  # freezes the copy
     return copy, effects
 
 
 def with_fields(node: R, values: dict[str, Any]) -> R:
-    """A copy of `node` in which the named fields hold other values."""
+    """Return a copy of `node` with these field values."""
     copy = object.__new__(type(node))
     copy.__dict__.update(node.__dict__)
     copy.__dict__.update(values)
@@ -358,8 +372,9 @@ def with_fields(node: R, values: dict[str, Any]) -> R:
 
 
 def renamed(node: R, names: Mapping[Pid, Pid]) -> R:
-    """The node as it would be if nodes had other names.  So one node can take part in several
-    instances of a protocol, in which others have the first role."""
+    """Return a copy of the node with node names substituted. This lets one node take part in
+    several instances of a protocol, each led by a different node.
+    """
     return with_fields(node, {name: _renamed(held, names) for name, held in vars(node).items()})
 
 
@@ -380,7 +395,7 @@ def _renamed(value: Any, names: Mapping[Pid, Pid]) -> Any:
 
 
 def below(node: Role) -> list[tuple[Path, Role]]:
-    """The layers right below a role, each with the path that leads to it."""
+    """Return the layers directly below a role, each with its path."""
     found: list[tuple[Path, Role]] = []
     for name in node.layers:
         held = getattr(node, name)
@@ -392,7 +407,7 @@ def below(node: Role) -> list[tuple[Path, Role]]:
 
 
 def stack(node: Role) -> Iterator[tuple[Path, Role]]:
-    """The node and the layers in it, each with the path that leads to it, from the top down."""
+    """Yield the node and all its layers from the top down, each with its path."""
     yield (), node
     for place, lower in below(node) if node.layers else ():
         for path, part in stack(lower):
@@ -400,19 +415,20 @@ def stack(node: Role) -> Iterator[tuple[Path, Role]]:
 
 
 def compared(before: Role, after: Role) -> Iterator[tuple[Role, Role]]:
-    """The node and the layers in it, each before and after a step.  A layer that was made in it had
-    been as it begins."""
+    """Yield (before, after) for the node and each layer. A layer created in the step is paired with
+    its initial state.
+    """
     for path, part in stack(after):
         yield (layer_at(before, path) or part) if path else before, part
 
 
 def taker(node: Role, event: type[Event]) -> Path | None:
-    """The path to the highest layer that reacts to such an event."""
+    """Return the path to the highest layer that handles this event type, or None."""
     return next((path for path, part in stack(node) if event in part.handlers), None)
 
 
 def kinds(node: Role) -> Iterator[Role]:
-    """The node, its layers, and the constants that layers may be made of later."""
+    """Yield the node, its layers, and the constants from which layers may be created later."""
     yield node
     parts = [part for _, part in below(node)]
     for held in vars(node).values():
@@ -426,21 +442,20 @@ def _is_role(value: object) -> bool:
 
 
 def variables(node: Role) -> Iterator[tuple[str, Any, bool]]:
-    """Everything of a node that can change: its name, dotted if it is a layer's, its value, and
-    whether it is stable."""
+    """Yield (name, value, is stable) for each variable. A layer's variables have dotted names."""
     for path, part in stack(node):
         for name in part.variables():
             yield dotted((*path, name)), getattr(part, name), name in part.stable_fields
 
 
 def place_of(node: Role, path: Path) -> tuple[Path, Path]:
-    """The path to the layer right below the node that a path leads through, and what is left."""
+    """Split a path into the part that selects a layer directly below the node, and the rest."""
     steps = 2 if path[0] in node._makers else 1
     return path[:steps], path[steps:]
 
 
 def layer_at(node: Role, path: Path, making: bool = True) -> Role | None:
-    """The layer at the end of `path`, made if need be; None if there is none."""
+    """Return the layer at `path`, creating it if necessary, or None if it does not exist."""
     while path:
         (name, *key), path = place_of(node, path)
         held = getattr(node, name)
@@ -450,13 +465,13 @@ def layer_at(node: Role, path: Path, making: bool = True) -> Role | None:
             if held is None:
                 return None
             if not isinstance(held, Role):
-                raise TypeError(f"{type(node).__name__}.{name} are layers, and {held!r} is no Role")
+                raise TypeError(f"{type(node).__name__}.{name} must hold Roles, not {held!r}")
         node = held
     return node
 
 
 def one_of_many(node: Role, path: Path) -> str:
-    """Which layer a path leads to, if others have the same name: slots.3"""
+    """Return the dotted path if it leads through a keyed layer, as in slots.3; otherwise ""."""
     rest = path
     while rest:
         (name, *key), rest = place_of(node, rest)
@@ -467,7 +482,7 @@ def one_of_many(node: Role, path: Path) -> str:
 
 
 def part_of(node: Role, path: Path) -> Role:
-    """The layer at the end of a path that leads to one.  Raises LookupError."""
+    """Return the layer at `path`. Raises LookupError if it does not exist."""
     part = layer_at(node, path)
     if part is None:
         raise LookupError(f"{type(node).__name__} has no layer {dotted(path)}")
@@ -475,15 +490,18 @@ def part_of(node: Role, path: Path) -> Role:
 
 
 def with_layer(node: R, place: Path, layer: Role) -> R:
-    """A copy of `node` in which this is the layer at a place right below it."""
+    """Return a copy of `node` with `layer` at a place directly below it."""
     name, *key = place
     return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
 
 
 @keyword_alias("values", "write")
 def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
-    """A copy of `node` with this on its disk; `after` is the node after the step, with the layers
-    that were made in it.  In a mapping, the fields of layers have dotted names."""
+    """Return a copy of `node` with a disk write applied.
+
+    `after` is the node after the step, including layers created in it. In a mapping, the fields of
+    layers have dotted names.
+    """
     if not isinstance(write, Write):
         for name, value in write.items():
             *path, last = name.split(".")
@@ -493,14 +511,14 @@ def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None
         return with_fields(node, write.values)
     place, rest = place_of(node, write.path)
     made = layer_at(node if after is None else after, place)
-    if made is None:  # and given up again
+    if made is None:  # created and discarded in the same step
         return node
     held = dict(below(node)).get(place) or erased(made)
     return with_layer(node, place, written(held, Write(write.values, rest), made))
 
 
 def forgotten(node: R) -> R:
-    """What a crash leaves of a node."""
+    """Return the node after a crash, with its volatile fields reset."""
     for place, lower in below(node):
         node = with_layer(node, place, forgotten(lower))
     left = with_fields(node, {})
@@ -509,7 +527,7 @@ def forgotten(node: R) -> R:
 
 
 def erased(node: R) -> R:
-    """What a crash leaves that loses the disk, too."""
+    """Return the node after a crash that also loses stable storage."""
     left = with_fields(node, dict.fromkeys(node._makers, Map()))
     for place, lower in below(left):
         left = with_layer(left, place, erased(lower))
@@ -518,7 +536,7 @@ def erased(node: R) -> R:
 
 
 def turned(node: Role, strategy: type[R]) -> R:
-    """The node as one of another role, which may have more variables."""
+    """Convert the node to another role, initialising any additional variables."""
     other = object.__new__(strategy)
     other.__dict__.update(node.__dict__)
     _effects.__set__(other, None)
@@ -527,12 +545,12 @@ def turned(node: Role, strategy: type[R]) -> R:
 
 
 def outspoken(role: type[R]) -> type[R]:
-    """The role of a node that does not send some others nothing, as a traitor may."""
+    """Return the role without a traitor's filter that omits messages to some nodes."""
     return role.__mro__[1] if "_ignores" in vars(role) and role is not Role else role
 
 
 def _reset(node: Role, names: Iterable[str]) -> None:
-    """Gives variables their first values; only for a node that nobody has seen yet."""
+    """Reset variables to their initial values. The node must not be shared yet."""
     for name in names:
         value = node._first_values[name](node)
         if type(value) in _MUTABLE:
@@ -541,8 +559,9 @@ def _reset(node: Role, names: Iterable[str]) -> None:
 
 
 def breaks(*properties: str, search: str = "") -> Callable[[type[R]], type[R]]:
-    """Marks a known bug: a subclass that takes the place of its role when a scenario's setup says
-    `bug = "<name of the class in snake_case>"`, and breaks the named properties (or their ids).
+    """Declare a known bug: a subclass of a role that violates the named properties (or ids).
+
+    It replaces its role when a scenario's setup has `bug = "<class name in snake_case>"`.
 
     search  options of `playground search` that find it, if `--timers 0` alone does not
     """

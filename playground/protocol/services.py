@@ -1,12 +1,11 @@
-"""The problem of a replicated service: an object that many clients use as if there were one copy.
+"""Replicated services: an object that clients use as if there were a single copy.
 
-The object is any for which `playground.histories` knows what it does if its operations come one by
-one.  A client calls an operation by its name, such as `add` with 1, and does one thing at a time.
-If it is asked for another one, or crashes, it gives up what it has begun, and nobody knows whether
-that took effect.
+The object is any type with a sequential specification in `playground.histories`. A client calls an
+operation by name, such as `add` with 1, and runs one operation at a time. If it starts another or
+crashes, it abandons the pending one, whose outcome is then unknown.
 
-Linearizable: every operation seems to take effect at one moment between its call and its answer.
-Exactly once: a request that a client repeats takes effect only once.
+Linearizable: each operation appears to take effect at one instant between invocation and response.
+Exactly once: a request that a client retries takes effect only once.
 
 Source  Herlihy and Wing, "Linearizability" (1990); Schneider, "Implementing Fault-Tolerant Services
         Using the State Machine Approach" (1990).
@@ -40,7 +39,7 @@ Value = Any
 
 @one_at_a_time
 class Call(Input):
-    """Do this with the object: `Call("add", 1)`, `Call("read", None)`."""
+    """Invoke an operation on the object, such as `Call("add", 1)` or `Call("read", None)`."""
 
     f: str
     value: Value = None
@@ -48,13 +47,13 @@ class Call(Input):
 
 @answers(Call, text="completed, returned {result}")
 class Returned(Decision):
-    """It is done; None if there is nothing else to say."""
+    """The result of a completed operation; None if it returns no value."""
 
     result: Value
 
 
 class Executed(Output):
-    """A replica has carried out a request of a client, at this place in the order of all."""
+    """A replica has executed a client's request at this position in the total order."""
 
     slot: int
     client: Pid
@@ -78,7 +77,7 @@ label_as(Executed, "#{slot} · request {number} of {client}")
 
 @dataclass(frozen=True)
 class Stack(Sequential[tuple[Hashable, ...]]):
-    """push v, pop: the newest value, None if there is none."""
+    """A stack: `push v`, and `pop`, which returns the newest value or None."""
 
     initial: tuple[Hashable, ...] = ()
     name = "stack"
@@ -97,7 +96,7 @@ class Stack(Sequential[tuple[Hashable, ...]]):
 
 @dataclass(frozen=True)
 class Log(Sequential[tuple[Hashable, ...]]):
-    """append v; read: all that was appended, in order."""
+    """An append-only log: `append v`, and `read`, which returns all values in order."""
 
     initial: tuple[Hashable, ...] = ()
     name = "log"
@@ -119,7 +118,7 @@ class Log(Sequential[tuple[Hashable, ...]]):
 
 @dataclass(frozen=True)
 class Store(Sequential[Map[Hashable, Hashable]]):
-    """put (key, value); get key."""
+    """A key-value store: `put (key, value)` and `get key`."""
 
     initial: Map[Hashable, Hashable] = Map()
     name = "store"
@@ -141,7 +140,7 @@ class Store(Sequential[Map[Hashable, Hashable]]):
 
 @dataclass(frozen=True)
 class Bank(Sequential[Map[Hashable, int]]):
-    """transfer (from, to, amount): true if the account had so much; read: all accounts."""
+    """A bank: `transfer (from, to, amount)` succeeds if funds suffice; `read` lists balances."""
 
     initial: Map[Hashable, int] = Map({"a": 100, "b": 100})
     name = "bank"
@@ -179,8 +178,9 @@ OBJECTS: Mapping[Kind, Sequential[Any]] = {
 
 
 def applied(kind: Kind, state: Any, f: str, value: Value) -> tuple[Any, Value]:
-    """The state of the object after an operation, and what that returns.  What the object does not
-    understand changes nothing, and returns None."""
+    """Apply an operation and return the new state and the result. An unknown operation changes
+    nothing and returns None.
+    """
     try:
         return OBJECTS[kind].apply(state, history.Invocation(f, value))
     except BadHistory:
@@ -188,7 +188,7 @@ def applied(kind: Kind, state: Any, f: str, value: Value) -> tuple[Any, Value]:
 
 
 def understood(kind: Kind, f: str, value: Value) -> bool:
-    """Is it an operation of such an object?"""
+    """Return whether this kind of object supports the operation."""
     try:
         OBJECTS[kind].apply(OBJECTS[kind].initial, history.Invocation(f, value))
     except BadHistory:
@@ -197,33 +197,33 @@ def understood(kind: Kind, f: str, value: Value) -> bool:
 
 
 def reads(kind: Kind, f: str, value: Value) -> bool:
-    """Does the operation leave every state as it is?"""
+    """Return whether the operation is read-only in every state."""
     return OBJECTS[kind].pure(history.Invocation(f, value), UNKNOWN)
 
 
-# ---- what is promised
+# ---- properties
 
 
 class Client(Role):
-    """Whoever uses the object; a protocol says how."""
+    """A client of the object. Each protocol defines how it submits requests."""
 
     object: Kind
 
     @property
     def asked(self) -> Any:
-        """What it waits for an answer to; None if it waits for nothing."""
+        """The pending request, or None."""
         return None
 
 
 operations = trace(Call, Returned)
-"""What clients called, and what that returned, in order."""
+"""The clients' invocations and responses, in order."""
 
 executions = outputs(Executed)
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Linearizability")
 def linearizable(system: System) -> Verdict:
-    """Each operation seems to take effect at one moment between its call and its answer."""
+    """Each operation appears to take effect at one instant between invocation and response."""
     for kind in {client.object for client in system.all(Client)}:
         judgement = judged(history_of(system.told(operations), kind), OBJECTS[kind])
         if judgement.holds is False:
@@ -232,12 +232,12 @@ def linearizable(system: System) -> Verdict:
 
 
 PATIENCE = 5_000
-"""So many configurations are tried to refute an order; what takes more counts as not refuted."""
+"""The maximum number of configurations tried; beyond it, a history counts as consistent."""
 
 
-@always(sees=[operations])
+@always(sees=[operations], label="Sequential Consistency")
 def sequential(system: System) -> Verdict:
-    """One order of all operations explains all answers, and keeps each client's own order."""
+    """One total order of all operations explains all results and respects each client's order."""
     for kind in {client.object for client in system.all(Client)}:
         told = history_of(system.told(operations), kind)
         judgement = orders.sequential(told, OBJECTS[kind], most=PATIENCE)
@@ -246,9 +246,9 @@ def sequential(system: System) -> Verdict:
     return True
 
 
-@always(sees=[executions])
+@always(sees=[executions], label="Exactly-once Execution")
 def exactly_once(system: System) -> Verdict:
-    """No request takes effect twice, however often the client has repeated it."""
+    """No request takes effect twice, however often the client retries it."""
     slots: dict[tuple[Pid, int], tuple[Pid, int]] = {}
     for pid, (slot, client, number) in sorted(system.seen(executions), key=repr):
         other, first = slots.setdefault((client, number), (pid, slot))
@@ -258,27 +258,28 @@ def exactly_once(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """No client that is up waits for an answer."""
+    """No running client is waiting for a response."""
     return all(client.asked is None for client in system.up(Client))
 
 
 @picture(sees=[operations])
 def operations_over_time(system: System) -> Timeline:
-    """What each client called, and when."""
+    """Each client's operations over time."""
     [kind] = {client.object for client in system.all(Client)} or {"register"}
     return _over_time(system.told(operations), kind)
 
 
-@lru_cache(maxsize=8)  # it is drawn at every key, and most steps add nothing to the history
+@lru_cache(maxsize=8)  # redrawn on every key press, and most steps leave the history unchanged
 def _over_time(told: Told, kind: Kind) -> Timeline:
     return over_time(history_of(told, kind), lambda part: judged(part, OBJECTS[kind]))
 
 
 def history_of(told: Iterable[tuple[Pid, Event]], kind: Kind) -> History:
-    """The operations of a trace, as intervals.  What was given up is of unknown outcome; what the
-    object does not understand is left out."""
+    """Convert a trace to a history of operations. Abandoned operations have an unknown outcome;
+    unsupported operations are omitted.
+    """
     recorder = history.Recorder()
     busy: set[Pid] = set()
     for pid, event in told:

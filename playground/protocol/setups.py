@@ -1,4 +1,4 @@
-"""What the modules of protocols make together: nodes with layers, and what all of them assume."""
+"""Composition of protocols: builds layered nodes and combines their models."""
 
 from __future__ import annotations
 
@@ -16,8 +16,7 @@ from playground.values import Map
 
 
 class Below(NamedTuple):
-    """A protocol that layers are taken from: its name, the parameters of its setup(), and what
-    makes its nodes of arguments."""
+    """A protocol used as a layer: its name, its setup() parameters, and a factory for its nodes."""
 
     name: str
     parameters: Container[str]
@@ -27,9 +26,11 @@ class Below(NamedTuple):
 def with_layers(
     setup: Callable[..., Nodes], given: Mapping[str, Any], find: Callable[[Any], Below]
 ) -> dict[str, Any]:
-    """The arguments of setup(), and the layers that it takes from other protocols, which get the
-    arguments that they share with it; but none stands on itself.  `find` gets what was said of a
-    protocol: a name, say."""
+    """Return the arguments of setup(), including the layers that it takes from other protocols.
+
+    Each lower protocol gets the arguments that it shares with setup(), except one that would stack
+    it on itself. `find` resolves a reference to a protocol, such as its name.
+    """
     parameters = signature(setup).parameters
     hints = get_type_hints(setup, include_extras=True)
     mine = {name: parameter.default for name, parameter in parameters.items()} | dict(given)
@@ -43,7 +44,7 @@ def with_layers(
 
 
 def assumed(module: ModuleType, nodes: Nodes) -> Model:
-    """What the protocol of a module assumes, and those of the layers that it takes from others."""
+    """Return the combined model of a protocol and the protocols that it uses as layers."""
     model: Model = module.model(nodes)
     carriers = {name: carrier for node in nodes for name, carrier in _carriers(node)}
     layers = _layers(nodes)
@@ -55,7 +56,7 @@ def assumed(module: ModuleType, nodes: Nodes) -> Model:
             theirs = theirs.carried(below.get(carriers[name]) or model)
         if theirs.among is None and _only_in(nodes, name, model.among):
             theirs = replace(theirs, among=model.among)
-        if theirs.crashes >= len(_beside(layers[name], layers)):  # any number: that bounds nothing
+        if theirs.crashes >= len(_beside(layers[name], layers)):  # all may crash: no bound
             theirs = replace(theirs, crashes=model.crashes, among=model.among)
         elif model.crashes >= len(nodes):
             model = replace(model, crashes=theirs.crashes, among=theirs.among)
@@ -64,19 +65,19 @@ def assumed(module: ModuleType, nodes: Nodes) -> Model:
 
 
 def _only_in(nodes: Nodes, layer: str, role: type[Any] | None) -> bool:
-    """Whether all nodes of this role have the layer, and no others: then both count the same."""
+    """Return whether exactly the nodes of this role have the layer."""
     return role is not None and all((layer in n.names()) == isinstance(n, role) for n in nodes)
 
 
 def _carriers(node: Role) -> Iterator[tuple[str, str]]:
-    """Which layers travel by which; layers that are made as needed are made of constants."""
+    """Yield (layer, transport). Layers created on demand are named by their template constants."""
     for name, carrier in node._over.items():
         made_of = [n for n in node.names() if n not in node.layers] if name in node._makers else []
         yield from ((each, carrier) for each in made_of or [name])
 
 
 def _layers(nodes: Nodes) -> dict[str, list[Role]]:
-    """By name, the layers and what others will be made of.  Of many instances the first counts."""
+    """Return the layers and layer templates by field name, taking the first of many instances."""
     found: dict[str, list[Role]] = {}
     for node in nodes:
         for name in node.names():
@@ -89,18 +90,18 @@ def _layers(nodes: Nodes) -> dict[str, list[Role]]:
 
 
 def _beside(parts: list[Role], layers: Mapping[str, list[Role]]) -> list[Role]:
-    """All that were taken from the same protocol as these, under whatever name."""
+    """Return all layers that come from the same protocol as `parts`, under any field name."""
     home = _home(parts[0])
     return [part for others in layers.values() if _home(others[0]) is home for part in others]
 
 
 def _home(layer: Role) -> ModuleType | None:
-    """The module that says what it assumes."""
+    """Return the module that defines the layer's model."""
     homes = (sys.modules[base.__module__] for base in type(layer).__mro__)
     return next((h for h in homes if callable(getattr(h, "model", None))), None)
 
 
 def _assumed_by(module: ModuleType, layers: Nodes) -> Model | None:
-    """None if they are of this module, or of none that has a model."""
+    """Return the layers' model, or None if they belong to `module` or have no model."""
     home = _home(layers[0])
     return None if home in (module, None) else assumed(home, layers)

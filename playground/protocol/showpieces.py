@@ -1,7 +1,7 @@
-"""Showpieces: what is worth seeing of a protocol, such as two leaders at once.
+"""Showpieces: states worth demonstrating, such as two leaders at once.
 
-A protocol says when it is there, and the playground finds a short way to it from wherever the user
-is.
+A protocol defines the condition, and the playground searches for a short path to it from the
+current state.
 """
 
 from __future__ import annotations
@@ -18,21 +18,19 @@ from playground.values import Record, replace
 
 
 class Showpiece(Record):
-    """A condition of a system that is worth bringing about.
+    """A condition worth demonstrating, with the bounds of the search for it.
 
-    check       is it there?
-    sees        the observations that check and `via` read, from where the user is on
-    asks        what may be asked once each on the way; the workload, if there is nothing
-    first       lines of the notation, such as `corrupt c two_faced`: what is done before anything
-                else, as far as it can be done
-    crashes     how many nodes may crash on the way, also in the middle of a step; None: as many as
-                the model allows
-    recoveries  how many of them may come back
-    drops       how many losses are steps of their own; where links lose, what is lost never arrives
-    timers      how many times any timer may fire; None: any number of times
-    leaves      the assumptions that have to be left for it
-    via         what is there before it: brought about first, within the same bounds, where both at
-                once would take too long to find; the whole way need not be the shortest then
+    check       returns whether the condition holds
+    sees        the observations that `check` and `via` read, collected from the current state on
+    asks        inputs that the search may use once each; by default the workload
+    first       commands to execute before the search where possible, such as `corrupt c two_faced`
+    crashes     how many nodes may crash, also in mid-step; None: as many as the model allows
+    recoveries  how many of them may recover
+    drops       how many explicit message drops are allowed; lossy links can also just not deliver
+    timers      how many times any timer may fire; None: unlimited
+    leaves      the assumptions that must be violated to reach it
+    via         an intermediate condition to reach first, within the same bounds, if a direct search
+                would take too long; the whole path may then not be the shortest
     """
 
     name: str
@@ -49,7 +47,7 @@ class Showpiece(Record):
     doc: str = ""
 
     def asking(self, *asks: Ask) -> Showpiece:
-        """The same of a protocol of which something else may be asked."""
+        """Return the same showpiece with other inputs."""
         return replace(self, asks=asks)
 
     @property
@@ -69,8 +67,9 @@ def showpiece(
     leaves: Sequence[Assumption] = (),
     via: Check | None = None,
 ) -> Callable[[Check], Showpiece]:
-    """Of a function that takes a System and says whether it is there.  Its docstring tells the user
-    what is to be seen."""
+    """Declare a showpiece: a function that takes a System and returns whether a state worth
+    demonstrating has been reached. Its docstring is shown to the user.
+    """
     if any(callable(ask) for ask in asks):
         raise TypeError("@showpiece needs parentheses, as in @showpiece()")
 

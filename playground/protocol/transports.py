@@ -1,8 +1,7 @@
-"""What a channel promises that brings messages from node to node: `Transmit` them, and they have
-`Arrived`.
+"""The properties of a point-to-point transport, which accepts `Transmit` and outputs `Arrived`.
 
-The properties compare only what was handed over with what came out, so they hold or break alike for
-every transport, whatever is below it: links that lose and double messages, or shared memory.
+They only compare what was sent with what arrived, so they apply to any transport, whether it runs
+over lossy, duplicating links or over shared memory.
 """
 
 from __future__ import annotations
@@ -21,11 +20,11 @@ from playground.protocol.roles import Role
 Stream = tuple[list[Any], list[Any]]
 
 handed = trace(Transmit, Arrived)
-"""What was handed over and what came out, in order."""
+"""The payloads that were sent and that arrived, in order."""
 
 
 def streams(system: System) -> dict[tuple[Pid, Pid], Stream]:
-    """For each sender and receiver what was sent, and what has arrived."""
+    """Return the payloads sent and arrived for each (sender, receiver) pair."""
     found: dict[tuple[Pid, Pid], Stream] = {}
     for pid, event in system.told(handed):
         if isinstance(event, Transmit):
@@ -35,31 +34,31 @@ def streams(system: System) -> dict[tuple[Pid, Pid], Stream]:
     return found
 
 
-@always(sees=[handed])
+@always(sees=[handed], label="FIFO Delivery")
 def in_order(system: System) -> Verdict:
-    """From each sender exactly what it sent arrives: once, in its order, and without a gap."""
+    """Each sender's messages arrive in order, without duplicates or gaps."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         if sent[: len(arrived)] != arrived:
             came, went = (", ".join(map(str, bodies)) or "nothing" for bodies in (arrived, sent))
-            return Clash(f"{dst} got {came} from {src}, which sent {went}")
+            return Clash(f"{dst} received {came} from {src}, which sent {went}")
     return True
 
 
-@always(sees=[handed])
+@always(sees=[handed], label="Integrity")
 def genuine(system: System) -> Verdict:
-    """Each message arrives at most once, and only where it was sent to."""
+    """Each message arrives at most once, and only at its destination."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         left = list(sent)
         for body in arrived:
             if body not in left:
-                return Clash(f"{dst} got {body} from {src} once more than {src} sent it there")
+                return Clash(f"{dst} received {body} from {src} more often than it was sent")
             left.remove(body)
     return True
 
 
-@eventually(sees=[handed], lasting=False)
+@eventually(sees=[handed], lasting=False, label="Reliable Delivery")
 def delivered(system: System) -> Verdict:
-    """Everything arrives that a node that is up has sent to another one that is up."""
+    """Every message between two running nodes arrives."""
     up = {node.pid for node in system.up(Role)}
     alive = [bodies for link, bodies in streams(system).items() if up.issuperset(link)]
     return not any(Counter(map(str, s)) - Counter(map(str, arrived)) for s, arrived in alive)
@@ -67,7 +66,7 @@ def delivered(system: System) -> Verdict:
 
 @picture(sees=[handed])
 def traffic(system: System) -> Table:
-    """What each node sent to each other one, and how much of it has arrived."""
+    """The messages sent on each link, and those that have arrived."""
     cells: dict[tuple[str, str], Any] = {}
     for (src, dst), (sent, arrived) in streams(system).items():
         link = f"{src}>{dst}"
@@ -79,11 +78,11 @@ def traffic(system: System) -> Table:
 
 
 def addressed(body: Any, to: Pid) -> str:
-    """A packet in a picture: "hello to p3"."""
+    """Format a packet for a picture, as in "hello to p3"."""
     return str(body) if body == f"to {to}" else f"{body} to {to}"
 
 
 def received(system: System) -> dict[Pid, str]:
-    """For a picture: how many packets have arrived at each node."""
+    """Return a label for each node with the number of packets that it has received."""
     counts = Counter(pid for pid, event in system.told(handed) if isinstance(event, Arrived))
     return {pid: f"got {count}" for pid, count in counts.items()}

@@ -287,8 +287,8 @@ def in_brief(why: str) -> str:
     """The reason without what the row says anyway; the preview says it in full."""
     if why.startswith(OUT_OF_ORDER):
         return "not first"
-    if " has no room " in why:
-        return f"{why.rpartition(' on ')[2]} full"
+    if why.endswith(" is full"):
+        return why.rpartition(": ")[2].replace(" is full", " full")
     if why.endswith(" has to choose first"):
         return "choosing"
     return "cut" if why.endswith(" is cut") else why.replace(" is down", " down")

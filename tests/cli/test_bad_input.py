@@ -258,12 +258,12 @@ def test_a_protocol_that_can_not_be_imported_is_told_with_its_line(
         ("return [*(Client", "list() or [*(Client", "setup() returned None, not a list of nodes"),
         ("return Model", "Model", "model() returned None, not a Model"),
         ("def model(nodes: Nodes)", "def model()", "model() raised TypeError"),
-        ('"lossy", ', '"lossi", ', "links are some of lossy, duplicating, reordering, fifo"),
+        ('"lossy", ', '"lossi", ', "links must be a tuple of lossy, duplicating, reordering, fifo"),
         ("Model(", 'Model("asynk", ', "timing is one of async, rounds, timed, not 'asynk'"),
         ('Wonder(f"hello {node.pid}")', "Wonder", "not a list of nodes with inputs"),
         ("for node in nodes if", "for node, _, _ in [nodes] if", "workload() raised ValueError"),
         ("@eventually(sees=[questions, answers])", "@eventually", "@eventually needs parentheses"),
-        ("@eventually(sees=[questions, answers])", "@eventually()", "its `sees` does not name"),
+        ("@eventually(sees=[questions, answers])", "@eventually()", "is not in its `sees`"),
     ],
 )
 def test_a_slip_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(

@@ -131,7 +131,7 @@ def test_where_receivers_see_a_bad_tag_a_forgery_is_inside(auth: str) -> None:
 
 def test_a_cut_that_drops_loses_what_reliable_links_would_not() -> None:
     cut = Cut(frozenset({("p1", "p2")}))
-    lost = "reliable links: loss across a cut of reliable links"
+    lost = "reliable links: loss on reliable links across a partition"
     dropping = started(partitions="drop")
     assert left(dropping, cut) == [lost]
     assert left(dropping, Deliver(A), cut, Ask("p1", Go("B"))) == [lost]

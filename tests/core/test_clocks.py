@@ -210,7 +210,7 @@ def test_where_delays_are_bounded_a_timer_that_waits_is_late() -> None:
 
 
 def test_a_timer_that_fires_before_it_is_due_is_outside() -> None:
-    assert outside(elapsed(hearts(), 9), fire("p1")) == ["Time of p1 went off early"]
+    assert outside(elapsed(hearts(), 9), fire("p1")) == ["Time of p1 fired early"]
 
 
 @pytest.mark.parametrize("rate", ["0.9", "1.1"])

@@ -243,5 +243,5 @@ def test_an_input_that_no_layer_takes_is_refused() -> None:
     class Other(Input):
         pass
 
-    with pytest.raises(NotEnabled, match="p is a top, which takes no Other"):
+    with pytest.raises(NotEnabled, match="p is a top, which does not accept Other"):
         step(stacked(), Ask("p", Other()))

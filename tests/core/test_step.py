@@ -334,7 +334,7 @@ def test_nobody_can_be_asked_what_it_does_not_take() -> None:
     class Other(Input):
         pass
 
-    with pytest.raises(NotEnabled, match="p1 is a node, which takes no Other"):
+    with pytest.raises(NotEnabled, match="p1 is a node, which does not accept Other"):
         step(ASKED, Ask("p1", Other()))
 
 

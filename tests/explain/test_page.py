@@ -78,7 +78,7 @@ def test_a_property_tells_what_it_needs_beyond_the_usual() -> None:
 
 def test_a_property_that_the_model_does_not_promise_is_marked() -> None:
     register, detector = (markdown(page(load(name))) for name in ("abd_regular", "fixed_timeout"))
-    assert "between its call and its answer. It is not promised here.\n" in register
+    assert "between invocation and response. It is not promised here.\n" in register
     assert "It is not promised here: it needs synchrony.\n" in detector
 
 

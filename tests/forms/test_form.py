@@ -132,7 +132,7 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
     [
         (faults.recover, "no node is down"),
         (faults.heal, "no link is cut"),
-        (faults.advance, "there is no time here: timing is async"),
+        (faults.advance, "this model has no clocks: timing is async"),
         (faults.clock, "there are no clocks here: timing is async"),
     ],
 )

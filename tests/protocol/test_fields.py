@@ -92,7 +92,7 @@ def test_a_first_value_that_can_change_unseen_is_refused() -> None:
     class Listing(Role):
         peers: list[Pid] = initially(lambda self: [self.pid])
 
-    with pytest.raises(TypeError, match=r"Listing\.peers: a list could change unseen"):
+    with pytest.raises(TypeError, match=r"Listing\.peers: a list is mutable"):
         Listing("a")
 
 
@@ -118,7 +118,7 @@ def test_a_declaration_says_what_it_takes(declare: object) -> None:
 
 def test_a_constant_that_a_handler_assigns_is_a_variable_and_told() -> None:
     """A crash brings back what setup() gave it."""
-    with pytest.warns(UserWarning, match=r"Node.leader is assigned, so it is no constant"):
+    with pytest.warns(UserWarning, match=r"Node.leader is assigned, so it is not a constant"):
 
         class Node(Role):
             leader: Pid
@@ -138,7 +138,7 @@ def test_a_constant_that_a_handler_assigns_is_a_variable_and_told() -> None:
 def test_a_misspelt_assumption_is_named(needs: set[str]) -> None:
     near = {"reliable link": "reliable links", "fifos": "fifo"}
     [strange] = needs & near.keys()
-    with pytest.warns(UserWarning, match=f"needs '{strange}', and there is only {near[strange]}"):
+    with pytest.warns(UserWarning, match=f"assumption '{strange}'; use {near[strange]}"):
 
         @always(needs=needs)
         def wrong(system: System) -> Verdict:

@@ -66,6 +66,6 @@ def test_what_a_set_up_gives_up_is_for_the_upper_layer_to_say() -> None:
 
 
 def test_rounds_and_clocks_do_not_go_together() -> None:
-    with pytest.raises(ValueError, match="one layer works in rounds and another one by clocks"):
+    with pytest.raises(ValueError, match="uses rounds with one that uses clocks"):
         Model(timing="rounds").over(Model(timing="timed"))
     assert Model(timing="rounds").over(Model()).timing == "rounds"

@@ -98,7 +98,7 @@ def test_what_is_sent_is_a_message_and_not_its_class() -> None:
     counter, _ = awake(Counter("c"))
     slips: tuple[Any, ...] = (Hello, Go())  # which mypy would refuse
     for slip in slips:
-        with pytest.raises(TypeError, match=r" is no Message, such as Hello\(\)$"):
+        with pytest.raises(TypeError, match=r" is not an instance of Message, such as Hello\(\)$"):
             counter.send(slip, to="c")
 
 

@@ -41,7 +41,7 @@ def test_a_partition_delays_or_loses(partitions: str, word: str) -> None:
 
 def test_a_full_link_takes_nothing_more() -> None:
     run = played(NAME, "ask p1 Transmit to=p2 body=a", setup={"capacity": 1})
-    with pytest.raises(BadInput, match="no room for a Text on p1>p2"):
+    with pytest.raises(BadInput, match="cannot send Text: p1>p2 is full"):
         run.say("ask p1 Transmit to=p2 body=b")
     run.say("deliver Text p1>p2")
     run.say("ask p1 Transmit to=p2 body=b")

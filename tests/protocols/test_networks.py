@@ -75,7 +75,7 @@ def full() -> World:
 
 
 def test_a_node_takes_nothing_that_would_make_it_send_into_a_full_link() -> None:
-    with pytest.raises(NotEnabled, match="p1 has no room for a Packet on p1>p2"):
+    with pytest.raises(NotEnabled, match="p1 cannot send Packet: p1>p2 is full"):
         step(full(), Ask("p1", Transmit("p2", "y")))
     last = step(full(), Ask("p4", Transmit("p1", "for a neighbour")))
     found, plain = run(last, (), exact=True), explore(last, (), Faults())

@@ -125,7 +125,7 @@ def test_nothing_arrives_at_a_node_that_is_down_or_across_a_cut() -> None:
         ("deliver * p1>* n=(1,p1)", "needs one kind of message"),
         ("fire p1 Retri", "did you mean Retry?"),
         ("fire a1 Retry", "a1 has not set Retry"),
-        ("ask a1 Propose value=A", "takes no Propose"),
+        ("ask a1 Propose value=A", "does not accept Propose"),
         ("ask p1 Propose value=A other=1", "unknown field of Propose 'other'"),
         ("crash a9", "unknown node 'a9'"),
         ("recover a1", "a1 is not down"),

@@ -53,7 +53,7 @@ def test_what_makes_no_sense_is_refused_with_an_example(line: str) -> None:
 
 
 def test_where_there_is_no_time_none_can_pass() -> None:
-    with pytest.raises(BadInput, match="there is no time here: timing is async"):
+    with pytest.raises(BadInput, match="this model has no clocks: timing is async"):
         played("consensus/paxos", "advance 1")
 
 

@@ -193,7 +193,7 @@ class Nothing(Below):
 
 
 @pytest.mark.parametrize(
-    ("role", "why"), [(Hasty, "one choice at a time"), (Nothing, "nothing to choose from")]
+    ("role", "why"), [(Hasty, "one choice at a time"), (Nothing, "at least one option")]
 )
 def test_a_choice_that_makes_no_sense_is_an_error_of_the_protocol(
     role: type[Below], why: str
