@@ -245,10 +245,35 @@ def resume(path: Path) -> Resumed:
     return resumed
 
 
-def catch_up(resumed: Resumed, lines: Sequence[str]) -> Resumed:
-    """Replay the lines that another session has appended to the journal since it was resumed."""
-    task = LongTask("", 0, _again(resumed.path, resumed.session, resumed.playback, lines))
-    return task.finish() or resumed
+class Tail:
+    """A copy of a session that another process is still writing to its journal."""
+
+    def __init__(self, path: Path) -> None:
+        """Start before the first command.  Raises BadInput."""
+        self._path, self._offset = path, 0
+        header = self._read(None)[0]
+        self._offset = len(header.encode()) + 1
+        try:
+            self.session, self.playback = _opened(json.loads(header))
+        except ValueError:
+            raise BadInput("its journal is damaged") from None
+
+    def replay(self, size: int) -> None:
+        """Catch up with the first `size` bytes of the journal.  Raises BadInput."""
+        if size > self._offset:
+            lines = [line for line in self._read(size - self._offset) if line]
+            self._offset = size
+            task = LongTask("", 0, _again(self._path, self.session, self.playback, lines))
+            if (resumed := task.finish()) and resumed.problem:
+                raise BadInput(resumed.problem)
+
+    def _read(self, size: int | None) -> list[str]:
+        try:
+            with self._path.open("rb") as file:
+                file.seek(self._offset)
+                return file.read(size).decode(errors="replace").split("\n")
+        except OSError as error:
+            raise BadInput(f"its journal can't be read: {error.strerror}") from None
 
 
 def _header(session: Session, playback: Playback | None) -> dict[str, Any]:

@@ -29,6 +29,8 @@ class LectureNotes(NamedTuple):
 
 def notes_at(here: LecturePlace) -> LectureNotes:
     """Raises BadInput, or IndexError if a file has become shorter since the lecture opened it."""
+    if not (here.script or here.course):
+        return LectureNotes("", "", [line("This run has no script, and so no notes.")], [])
     place = CoursePlace(course.load(Path(here.course)), here.part) if here.course else None
     if not here.script:
         assert place is not None, "a page is part of a course"
@@ -36,7 +38,7 @@ def notes_at(here: LecturePlace) -> LectureNotes:
         return LectureNotes(place.title, _plan(place), now, _next_part(place), place.began)
     script = _script(Path(here.script))
     now = _apart(*_present(script, here.step, place.part.notes if place else ""))
-    if here.detour:
+    if here.detour or here.diverged:
         warning = f"This run has diverged from the script. These notes are for step {here.step}."
         now = _apart([line((warning, "warn"))], now)
     following = _apart(*_coming(script, here, place))

@@ -1,28 +1,59 @@
-"""Where a lecture is, in a file: the notes on another terminal follow it."""
+"""The current place of a lecture, in a file that its notes and its audience follow."""
 
 from __future__ import annotations
 
 import json
+import os
 import time
 from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+import msgspec
+
 from playground.folders import data_folder
+from playground.journal.last_session import alive
+from playground.journal.locks import try_lock
 
 HOURS = 4
-"""A lecture that goes on after so long a break is another one."""
+"""A lecture that continues after so long a break restarts its clock."""
 
-MAX_DETOUR = 1000
-"""Steps off the script that are passed on to followers."""
+_locks: dict[Path, int] = {}
+"""The lock files that this process holds as a lecturer, until it exits."""
+
+
+class Look(NamedTuple):
+    """What the lecturer has chosen to show.  The notes are never part of it.
+
+    alone     the pane that fills the screen, or ""
+    nodes     whether the nodes are shown; None leaves it to the layout
+    pictures  the same for the pictures of a comparison
+    selected  the key of the highlighted message, while the lecturer is choosing one
+    running   the speed of the protocol, while it runs by itself
+    """
+
+    blank: bool = False
+    large: bool = True
+    alone: str = ""
+    nodes: bool | None = None
+    pictures: bool | None = None
+    selected: int | None = None
+    running: str = ""
 
 
 class LecturePlace(NamedTuple):
-    """script  the file of what is played, "" for a page of a course
-    step    of the script, counted from 1; 0 before it begins
-    course  its file, and `part` of it, counted from 0; "" if there is none
-    told    has the answer been shown?
-    detour  the commands that the lecturer has run since that step
+    """What a lecture shows.
+
+    script    the file that is played; "" for a page of a course, and for a run without a script
+    step      of the script, counted from 1; 0 before it begins
+    course    its file, and `part` of it, counted from 0; "" if there is none
+    told      whether the answer has been shown
+    detour    the commands that a comparison has run since that step; "" is a step of the script
+    diverged  whether a single run has left the script
+    journal   that of a single run, whose first `size` bytes lead to this place
+    since     the step after which changes are marked
+    votes     pairs of a choice and its count
+    paused    the lecturer has gone on to something else
     """
 
     script: str
@@ -31,6 +62,13 @@ class LecturePlace(NamedTuple):
     part: int = 0
     told: bool = False
     detour: tuple[str, ...] = ()
+    diverged: bool = False
+    journal: str = ""
+    size: int = 0
+    since: int = 0
+    votes: tuple[tuple[int, int], ...] = ()
+    look: Look = Look()
+    paused: bool = False
 
 
 def file() -> Path:
@@ -38,26 +76,55 @@ def file() -> Path:
 
 
 def tell(here: LecturePlace) -> None:
-    """Write down where the lecture is.  It goes on if that can't be done."""
+    """Publish the place of this process's lecture, which goes on even if that fails."""
     path, now = file(), time.time()
-    before, began = read() or (None, now)
+    before, began = _last() or (None, now)
     if before is None or (before.course or before.script) != (here.course or here.script):
         began = now
-    draft = path.with_suffix(".new")
     with suppress(OSError):
         if now - path.stat().st_mtime > HOURS * 3600:
             began = now
     with suppress(OSError):
-        path.parent.mkdir(parents=True, exist_ok=True)
-        draft.write_text(json.dumps({**here._asdict(), "began": began}), encoding="utf-8")
-        draft.replace(path)
+        if here != before or began == now:
+            draft = path.with_suffix(".new")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            draft.write_text(json.dumps({**here._asdict(), "began": began}), encoding="utf-8")
+            draft.replace(path)
+        _hold(_lock_file())
+
+
+def pause() -> None:
+    """Tell the audience of this process's lecture, if it has one, that there is nothing to see."""
+    if _lock_file() in _locks and (last := _last()):
+        tell(last[0]._replace(paused=True))
 
 
 def read() -> tuple[LecturePlace, float] | None:
-    """Where it is, and when it began; None if there is none."""
+    """Return the place of the lecture and when it began; None unless its app is still running."""
+    return _last() if alive(_lock_file()) else None
+
+
+def _last() -> tuple[LecturePlace, float] | None:
     try:
-        told = json.loads(file().read_text(encoding="utf-8"))
-        told["detour"] = tuple(told.get("detour", ()))
-        return LecturePlace(*(told[name] for name in LecturePlace._fields)), float(told["began"])
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        fields = LecturePlace._field_defaults | json.loads(file().read_text(encoding="utf-8"))
+        place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
+        return place, float(fields["began"])
+    except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):
         return None
+
+
+def _lock_file() -> Path:
+    return file().with_suffix(".lock")
+
+
+def _hold(path: Path) -> None:
+    """Lock the file.  The system releases it however the process ends."""
+    if path in _locks:
+        return
+    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
+    for _ in range(5):  # a follower takes the lock for an instant whenever it looks
+        if try_lock(descriptor):
+            _locks[path] = descriptor
+            return
+        time.sleep(0.001)
+    os.close(descriptor)

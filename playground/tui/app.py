@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from playground.catalog.course import CoursePlace
     from playground.journal import journal, last_session
     from playground.journal.journal import Resumed
+    from playground.lecture import place as lecture_place
     from playground.session.long_run import LongTask
     from playground.side_by_side import compare as lanes
     from playground.side_by_side.compare import SideBySide
@@ -48,6 +49,7 @@ else:
     lanes = later("playground.side_by_side.compare")
     journal = later("playground.journal.journal")
     last_session = later("playground.journal.last_session")
+    lecture_place = later("playground.lecture.place")
     compare = later("playground.tui.screens.compare")
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")
@@ -151,6 +153,7 @@ class Playground(BaseApp):
         while not isinstance(self.screen, play.Play):
             self.pop_screen()
         self._close_game()
+        lecture_place.pause()
         self.game = event.opened
         self.switch_screen(play.Play(event.opened))
         self.clear_notifications()
@@ -298,6 +301,7 @@ class Playground(BaseApp):
             self.clear_notifications()
             self.pop_screen()
             return
+        lecture_place.pause()
         shown = self._shown
         self._came_from_session = self.game is not None and self.game.session.history.branch.tip > 0
         self._close_game()  # before the menu looks for what can be continued

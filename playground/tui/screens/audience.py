@@ -1,42 +1,50 @@
 """A lecture as its audience sees it, on other terminals or in browsers.
 
-It follows the lecturer step by step, also off the script.  Nothing can be done here.
+It follows the lecturer, also off the script.  It never shows the notes, and takes no commands.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from pathlib import Path
+from typing import cast
 
 from textual import events
 from textual.app import ComposeResult
 from textual.screen import Screen
 
 from playground.catalog import course, scenario, scenarios
-from playground.journal.journal import Journal
+from playground.journal.journal import Journal, Tail
 from playground.lecture import place as lecture_place
-from playground.lecture.place import LecturePlace
+from playground.lecture.place import LecturePlace, Look
 from playground.scripts.playback import Playback
 from playground.side_by_side.compare import SideBySide
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, visible
 from playground.tui.screens.compare_lecture import ComparisonView
 from playground.tui.screens.course import Page
+from playground.tui.screens.lecture_layout import Alone
 from playground.tui.screens.lecture_view import LectureView
+from playground.tui.screens.presenter import Presenter
 from playground.tui.session.lane_story import LaneStory
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.questions import Questions
 from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.prose import Prose
+from playground.tui.widgets.queue import Queue
 
-PACE = 0.3
-"""Seconds between two looks at where the lecture is."""
+PACE = 0.15
+"""Seconds between two checks of where the lecture is."""
 
 
 class Watching:
-    """A screen of a lecture, without what a lecturer can do."""
+    """Takes the lecturer's actions away from a screen of a lecture."""
+
+    def follow(self, here: LecturePlace) -> bool:
+        """Move to this place; return False if it needs another screen.  Raises BadInput."""
+        return False
 
     def lead(self, *_: object) -> None:
-        """Nobody follows those who follow."""
+        """Followers have no followers."""
 
     @property
     def ahead(self) -> bool:
@@ -56,17 +64,85 @@ class Watching:
         event.prevent_default()
 
 
-class WatchedLecture(Watching, LectureView): ...
+def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
+    """Take over what all lectures have: the question, the letters and the blank screen."""
+    screen.story.adopt(here.told, Counter(dict(here.votes)))
+    screen.set_class(here.look.blank, "-blank")
+    if here.look.large != before.large:  # otherwise a follower's own choice stays
+        screen._large = here.look.large
 
 
-class WatchedComparison(Watching, ComparisonView): ...
+class WatchedLecture(Watching, LectureView):
+    def __init__(self, here: LecturePlace) -> None:
+        self._tail = Tail(Path(here.journal)) if here.journal else None
+        if self._tail is not None:
+            self._tail.replay(here.size)
+            session, playback, since = self._tail.session, self._tail.playback, here.since
+        else:
+            playback = Playback(scenario.load(Path(here.script)))
+            for _ in playback.play(here.step):
+                pass
+            session, since = playback.session, playback.began
+        game = OpenSession(session, playback, Journal(Path()))
+        super().__init__(game, ScriptStory(game), since)
+        self.here = here
+        _adopt(self, here, Look())
+
+    def follow(self, here: LecturePlace) -> bool:
+        if self._tail is None or here.journal != self.here.journal:
+            return False
+        self._tail.replay(here.size)
+        _adopt(self, here, self.here.look)
+        self.here = here
+        self.sync(here.since)
+        return True
+
+    @property
+    def running(self) -> str:
+        return self.here.look.running
+
+    def say(self) -> None:
+        look = self.here.look
+        self.panes.alone, self.panes.with_nodes = cast(Alone, look.alone), look.nodes
+        self.selecting = look.selected is not None
+        if look.selected is not None:
+            self.query_one(Queue).choose(look.selected)
+        super().say()
 
 
-class WatchedPage(Watching, Page): ...
+class WatchedComparison(Watching, ComparisonView):
+    def __init__(self, here: LecturePlace) -> None:
+        lanes = SideBySide(Path(here.script))
+        while lanes.done < min(here.step, lanes.total):
+            lanes.next()
+        for command in here.detour:
+            lanes.finish(lanes.begin(command or None))
+        super().__init__(lanes, LaneStory(lanes), None)
+        self.here = here
+        _adopt(self, here, Look())
+        self._pictured = here.look.pictures
+
+    def follow(self, here: LecturePlace) -> bool:
+        now = self.here
+        if (here.script, here.step, here.detour) != (now.script, now.step, now.detour):
+            return False
+        _adopt(self, here, now.look)
+        self.here = here
+        self._pictured = here.look.pictures
+        self.say()
+        return True
+
+
+class WatchedPage(Watching, Page):
+    def __init__(self, here: LecturePlace) -> None:
+        file = course.load(Path(here.course))
+        if here.part >= len(file.course.part):
+            raise BadInput("its course has been edited")
+        super().__init__(course.CoursePlace(file, here.part))
 
 
 class Audience(Screen[None]):
-    """Below the lecture; to be seen until it begins."""
+    """Lies below the lecture, and says why there is none."""
 
     def __init__(self) -> None:
         super().__init__(id="audience")
@@ -79,45 +155,37 @@ class Audience(Screen[None]):
         self.query_one(Prose).say([line("The lecture has not begun.")])
         self.set_interval(PACE, self._follow)
 
-    def _follow(self) -> None:
+    async def _follow(self) -> None:
         found = lecture_place.read()
-        if found is None or found[0] == self._here:
+        here = found[0] if found else None
+        if here == self._here:
             return
-        self._here = found[0]
+        self._here = here
+        if here is None or here.paused:
+            await self._wait("The lecture is paused." if here else "The lecture has ended.")
+            return
+        shown: object = self.app.screen
         try:
-            screen = _watched(self._here)
-        except BadInput as error:
-            self.notify(visible(error.brief), severity="warning", markup=False)
-            return
-        if self.app.screen is self:
-            self.app.push_screen(screen)
-        else:
-            self.app.switch_screen(screen)
+            if not isinstance(shown, Watching):
+                await self.app.push_screen(_watched(here))
+            elif not shown.follow(here):
+                await self.app.switch_screen(_watched(here))
+        except BadInput as error:  # its place would give away the lecturer's folders
+            await self._wait(f"This part of the lecture can't be followed: {error.sentence}")
+
+    async def _wait(self, why: str) -> None:
+        self.query_one(Prose).say([line(visible(why))])
+        if self.app.screen is not self:
+            await self.app.pop_screen()
 
 
 def _watched(here: LecturePlace) -> Screen[None]:
-    """What the lecturer shows.  Raises BadInput if it is not there."""
-    if not here.script:
-        return WatchedPage(course.CoursePlace(course.load(Path(here.course)), here.part))
-    path = Path(here.script)
-    asked: Questions
-    if scenarios.has(scenarios.LANE, path):
-        lanes = SideBySide(path)
-        while lanes.done < min(here.step, lanes.total):
-            lanes.next()
-        for command in here.detour:  # "" stands for a step of the script
-            lanes.finish(lanes.begin(command or None))
-        asked = story = LaneStory(lanes)
-        watched: Screen[None] = WatchedComparison(lanes, story, None)
-    else:
-        playback = Playback(scenario.load(path))
-        for _ in playback.play(here.step):
-            pass
-        for command in here.detour:
-            playback.session.say(command)
-        game = OpenSession(playback.session, playback, Journal(Path()))
-        asked = script = ScriptStory(game)
-        watched = WatchedLecture(game, script, playback.began)
-    if here.told:
-        asked.reveal()
-    return watched
+    """Return a screen that shows this place.  Raises BadInput."""
+    if here.journal:
+        return WatchedLecture(here)
+    if here.script:
+        compared = scenarios.has(scenarios.LANE, Path(here.script))
+        return WatchedComparison(here) if compared else WatchedLecture(here)
+    if here.course:
+        return WatchedPage(here)
+    raise BadInput("the run has no journal")

@@ -50,9 +50,10 @@ if TYPE_CHECKING:
     from playground.catalog import course
     from playground.catalog.course import CoursePlace
     from playground.tui.dialogs import long_run_screen
-    from playground.tui.screens import compare_lecture, presenter
+    from playground.tui.screens import compare_lecture
+    from playground.tui.session import leading
 else:
-    presenter = later("playground.tui.screens.presenter")
+    leading = later("playground.tui.session.leading")
     compare_lecture = later("playground.tui.screens.compare_lecture")
     course = later("playground.catalog.course")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
@@ -198,9 +199,8 @@ class Compare(QuizScreen, CommandScreen):
         story.entitle(f"narration · {where}", story.more)
         self.query_one("#differences", Prose).say(self._differences())
         self._arrange()
-        if self.place is not None:
-            answered = self.story.answered
-            presenter.follow(self.place, side_by_side.path, side_by_side.done, answered)
+        if self.place is not None or self.story.lectured:
+            leading.lead_lanes(self.place, side_by_side, self.story)
 
     def show_answer(self) -> None:
         self.sync()

@@ -14,8 +14,9 @@ from playground.side_by_side.verdict_table import VerdictTable, verdict_table
 from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE, key_of
 from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES
-from playground.tui.screens.presenter import Presenter, follow
+from playground.tui.screens.presenter import Presenter
 from playground.tui.session.lane_story import LaneStory
+from playground.tui.session.leading import lead_lanes
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.narration import Heading, Narration
@@ -136,6 +137,7 @@ class CompareLecture(ComparisonView):
     def __init__(self, compare: Compare) -> None:
         super().__init__(compare.side_by_side, compare.story, compare.place)
         self._compare = compare
+        self.story.lectured = True
 
     def compose(self) -> ComposeResult:
         yield from super().compose()
@@ -143,10 +145,8 @@ class CompareLecture(ComparisonView):
 
     def say(self) -> None:
         super().say()
-        lanes, left = self.side_by_side, self.story.left
-        done = lanes.done if left is None else left
-        detour = ["" if turn.complete else turn.heading for turn in lanes.turns[done:]]
-        follow(self.place, lanes.path, done, self.story.answered, detour)
+        look = self.look._replace(pictures=self._pictured)
+        lead_lanes(self.place, self.side_by_side, self.story, look)
 
     def possible(self, start: str) -> Iterator[str]:
         return self._compare.possible(start)

@@ -27,9 +27,9 @@ from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import pages, pick_screen
-    from playground.tui.screens import presenter
+    from playground.tui.session import leading
 else:
-    presenter = later("playground.tui.screens.presenter")
+    leading = later("playground.tui.session.leading")
     pages = later("playground.tui.dialogs.pages")
     pick_screen = later("playground.tui.dialogs.pick_screen")
 
@@ -169,7 +169,7 @@ class Page(CourseScreen, CommandScreen):
 
     def lead(self) -> None:
         """Those who follow on other terminals come along."""
-        presenter.follow(self.place, None)
+        leading.lead_page(self.place)
 
     def on_resize(self) -> None:
         columns, rows = self.app.size

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from textual import events, on
 from textual.app import ComposeResult
 
-from playground.lecture.place import MAX_DETOUR
 from playground.text import commands as c
 from playground.text.grammar import WORDS
 from playground.tui.gestures.command_line import lines_for
@@ -16,7 +15,7 @@ from playground.tui.keys.actions import LECTURE, key_of, named
 from playground.tui.keys.borrowed import IN_LECTURE, ON_MESSAGE, action_for
 from playground.tui.screens.lecture_layout import Alone
 from playground.tui.screens.lecture_view import LectureView
-from playground.tui.screens.presenter import follow
+from playground.tui.session.leading import lead_run
 from playground.tui.widgets.bars import KeyBar
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
@@ -37,6 +36,7 @@ class Lecture(LectureView):
     def __init__(self, play: Play) -> None:
         super().__init__(play.game, play.story, play.since)
         self.play = play
+        self.story.lectured = True
 
     def compose(self) -> ComposeResult:
         yield from super().compose()
@@ -60,7 +60,6 @@ class Lecture(LectureView):
     def sync(self, since: int, until: int | None = None) -> None:
         super().sync(since, until)
         if until is None:
-            self._lead()
             self._wait_again()
 
     def say(self) -> None:
@@ -83,18 +82,14 @@ class Lecture(LectureView):
         state, command = self.play.commands.done
         return command if state is self.game.session.state and state.step > self.since + 1 else ""
 
-    def _lead(self) -> None:
-        """Publish the last scripted position and the steps since, for those who follow."""
-        script, here = self.game.playback, self.game.session.state.step
-        if script is None:
-            return
-        done, left = script.done, script.before if script.passed else here
-        if script.left is not None:
-            left = script.left
-            done = sum(taken.stop <= left + 1 for taken, _ in script.told)
-        log = self.query_one(SpaceTime).chronicle
-        detour = [log[n + 1].event.command for n in range(left, min(here, left + MAX_DETOUR))]
-        follow(self.place, script.file.path, done, self.story.answered, detour)
+    def show_selection(self) -> None:
+        """Every change of the screen ends here, so this is where followers are told."""
+        super().show_selection()
+        selected = self.query_one(Queue).key if self.selecting else None
+        panes = self.panes
+        look = self.look._replace(alone=panes.alone, nodes=panes.with_nodes, selected=selected)
+        if self.play.lecture is self:
+            lead_run(self.game, self.story, self.since, look)
 
     # ---- moving through the script
 

@@ -64,10 +64,10 @@ if TYPE_CHECKING:
     from textual.widgets import Input
 
     from playground.tui.gestures import command_line as entry
-    from playground.tui.screens import presenter
     from playground.tui.screens.lecture import Lecture
+    from playground.tui.session import leading
 else:
-    presenter = later("playground.tui.screens.presenter")
+    leading = later("playground.tui.session.leading")
     entry = later("playground.tui.gestures.command_line")
 
 
@@ -276,8 +276,8 @@ class Play(QuizScreen):
     def _show_story(self) -> None:
         self._prose("story", self.story.heading, self.story.lines(), self.story.hint)
         self.panes.share()
-        if self.game.place is not None and (script := self.game.playback) is not None:
-            presenter.follow(self.game.place, script.file.path, script.done, self.story.answered)
+        if self.game.place is not None or self.story.lectured:
+            leading.lead_run(self.game, self.story, self.since)
 
     def _show_last(self, last: StepRecord | None, steps: int) -> None:
         bar = self.query_one("#last", TwoEnds)

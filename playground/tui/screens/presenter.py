@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from pathlib import Path, PurePath
+from pathlib import PurePath
 from typing import TYPE_CHECKING, ClassVar
 
 from textual import events, on
 from textual.binding import BindingType
 
 from playground.catalog.course import CoursePlace
-from playground.lecture import place as lecture_place
+from playground.lecture.place import Look
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, prose, visible, wrap
 from playground.tui.dialogs.pages import help_page
@@ -41,23 +41,6 @@ NOTES, FRAME = 8, 4
 """Rows that notes may have, and columns of the frame around them."""
 
 
-def follow(
-    place: CoursePlace | None,
-    script: Path | None,
-    done: int = 0,
-    answered: bool = False,
-    detour: Sequence[str] = (),
-) -> None:
-    """Let those on other terminals follow: to a step of a script, or to a page of a course."""
-    if script is not None or place is not None:
-        course = str(place.file.path.resolve()) if place is not None else ""
-        part = place.number if place is not None else 0
-        told = str(script.resolve()) if script is not None else ""
-        lecture_place.tell(
-            lecture_place.LecturePlace(told, done, course, part, answered, tuple(detour))
-        )
-
-
 class Presenter(Pacing, CommandScreen):
     """A screen for an audience."""
 
@@ -86,6 +69,11 @@ class Presenter(Pacing, CommandScreen):
     def running(self) -> str:
         """The speed of the protocol, while it runs by itself."""
         return ""
+
+    @property
+    def look(self) -> Look:
+        """What the lecturer has chosen to show, for those who follow."""
+        return Look(self.has_class("-blank"), self._large, running=self.running)
 
     def head(self, title: str, place: str, noted: str) -> int:
         """Heading and notes; returns how many rows are left for the rest."""
@@ -239,6 +227,7 @@ class Presenter(Pacing, CommandScreen):
     def action_blank(self) -> None:
         """Nothing but the background, till the next key."""
         self.toggle_class("-blank")
+        self.say()
 
     def action_notes(self) -> None:
         self._notes = not self._notes

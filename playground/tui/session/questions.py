@@ -16,6 +16,8 @@ class Questions(ABC):
         self._answered: set[int] = set()
         self._picked: dict[int, int] = {}
         self._votes: dict[int, Counter[int]] = {}
+        self.lectured = False
+        """Whether it has been shown as a lecture, whose audience then stays with it."""
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
@@ -46,6 +48,13 @@ class Questions(ABC):
             return False
         self._answered.add(number)
         return True
+
+    def adopt(self, answered: bool, votes: Counter[int]) -> None:
+        """Put the present question into the state that it has on the lecturer's screen."""
+        self.ask_anew(self._question()[1])
+        self.votes = votes
+        if answered:
+            self.reveal()
 
     def ask_anew(self, number: int) -> None:
         """The step of this number has just been done."""

@@ -1,0 +1,52 @@
+"""Publishes what a lecturer shows, for the notes and the audience on other screens."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+
+from playground.catalog.course import CoursePlace
+from playground.lecture.place import LecturePlace, Look, tell
+from playground.side_by_side.compare import SideBySide
+from playground.tui.session.lane_story import LaneStory
+from playground.tui.session.open_session import OpenSession
+from playground.tui.session.questions import Questions
+
+USUAL = Look()
+
+
+def lead_page(part: CoursePlace) -> None:
+    tell(_place(part, None))
+
+
+def lead_run(game: OpenSession, story: Questions, since: int, look: Look = USUAL) -> None:
+    """Publish a single run.  Followers replay its journal, so it may leave the script at will."""
+    script = game.playback
+    place = _asking(_place(game.place, script.file.path if script else None), story)
+    if script is not None:
+        done, left = script.done, script.left
+        if left is not None:
+            done = sum(taken.stop <= left + 1 for taken, _ in script.told)
+        place = place._replace(step=done, diverged=left is not None)
+    if game.journal.writing:
+        with suppress(OSError):
+            journal = game.journal.path
+            place = place._replace(journal=str(journal), size=journal.stat().st_size)
+    tell(place._replace(since=since, look=look))
+
+
+def lead_lanes(
+    part: CoursePlace | None, lanes: SideBySide, story: LaneStory, look: Look = USUAL
+) -> None:
+    done = lanes.done if story.left is None else story.left
+    detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
+    tell(_asking(_place(part, lanes.path), story)._replace(step=done, detour=detour, look=look))
+
+
+def _place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
+    place = LecturePlace(str(script.resolve()) if script else "")
+    return place._replace(course=str(part.file.path.resolve()), part=part.number) if part else place
+
+
+def _asking(place: LecturePlace, story: Questions) -> LecturePlace:
+    return place._replace(told=story.answered, votes=tuple(sorted(story.votes.items())))

@@ -1,0 +1,63 @@
+"""The audience sees what the lecturer shows, and nothing else."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+
+from playground.catalog import scenarios
+from playground.lecture import place as lecture_place
+from playground.tui.app import Playground
+from playground.tui.screens.audience import Audience
+from tests.tui.driver import DUEL, Driver, on_screen, playing, starting
+
+SIZE = (90, 30)
+
+
+@asynccontextmanager
+async def lecture(name: str = DUEL, until: int = 0) -> AsyncIterator[tuple[Driver, Driver]]:
+    async with (
+        playing(name, SIZE, until) as lecturer,
+        starting(Playground(first=Audience), SIZE) as follower,
+    ):
+        await lecturer.press("L")
+        await follower.until(lambda: follower.where == "WatchedLecture", 30)
+        yield lecturer, follower
+
+
+@on_screen
+async def test_followers_see_votes_and_a_blank_screen_but_never_the_notes() -> None:
+    async with lecture(until=3) as (lecturer, follower):
+        await lecturer.press("H", "3", "3")
+        await follower.until(lambda: "▇▇ 2" in follower.text(), 30)
+        assert "notes" in lecturer.text() and "notes" not in follower.text()
+        await lecturer.press("b")
+        await follower.until(lambda: not follower.text().strip(), 30)
+        await lecturer.press("b", "space")
+        await follower.until(lambda: "✓  either" in follower.text(), 30)
+        await lecturer.press("escape", "x")
+        await follower.until(lambda: "drop m7" in follower.text(), 30)
+        await lecturer.press("m")
+        await follower.until(lambda: "The lecture is paused." in follower.text(), 30)
+
+
+@on_screen
+async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> None:
+    async with lecture("paxos") as (lecturer, follower):
+        for command in ("run fifo 5", "crash a1", "undo 3", "crash a2"):
+            await lecturer.command(command)
+        await follower.until(lambda: "crash a2" in follower.text(), 30)
+        assert follower.app.screen.game.session.world == lecturer.session.world
+
+
+def test_a_lecture_ends_with_its_process() -> None:
+    place = f"LecturePlace({str(scenarios.find(DUEL))!r}, 2)"
+    program = f"from playground.lecture.place import *; tell({place}); print(flush=True); input()"
+    pipe = subprocess.PIPE
+    with subprocess.Popen([sys.executable, "-c", program], stdin=pipe, stdout=pipe) as lecturer:
+        lecturer.stdout.readline()
+        assert lecture_place.read()[0].step == 2
+        lecturer.kill()
+    assert lecture_place.file().exists() and lecture_place.read() is None
