@@ -1,6 +1,6 @@
-"""Byzantine replication: a service that is right although some of its replicas lie.
+"""Byzantine fault tolerance (BFT): replicated services that tolerate arbitrary faults.
 
-bft_vote compares answers, bracha_broadcast makes sure that all hear the same, pbft puts requests in
-order, pbft_tentative answers them earlier, pbft_mac does without signatures, and hotstuff and
-hotstuff_chained with fewer messages.
+bft_vote compares the replicas' answers, bracha_broadcast prevents equivocation, and pbft orders
+requests. pbft_tentative replies earlier, pbft_mac avoids signatures, and hotstuff and
+hotstuff_chained need fewer messages.
 """

@@ -1,18 +1,20 @@
-"""Replicate and vote: a wrong answer is outvoted, unless most replicas have the same bug.
+"""Replicate and vote: N-version programming masks independent Byzantine faults.
 
-If a computation changes nothing, its replicas need no order of requests, and need not even know of
-each other.  The client compares their answers.
+Replicas of a stateless computation need not order requests, or even know about each other. The
+client compares their answers.
 
-Promise  The client gets the right result although f of 2f+1 replicas compute, or say, anything.
-Model    Asynchronous; links duplicate and reorder, and lose nothing.  The client knows who has
-         answered (`channel`).  At most f replicas are wrong, independently of each other.
-Why      Among f+1 equal answers is one of a correct replica.  And f+1 correct ones always answer.
-Bugs     Replicas that run the same program are wrong together: one bug is as bad as many traitors.
-         `corrupt version=A wrong` is a bug in version A, wherever it runs.  Even versions that were
-         written independently fail together more often than by chance, as an experiment with 27 of
-         them showed.
+Promise  The client gets the correct result even if f of 2f+1 replicas return arbitrary answers.
+Model    Asynchronous. Links duplicate and reorder messages, but do not lose them. The client knows
+         the sender of each answer (`channel`). At most f replicas are faulty, and they fail
+         independently.
+Why      Any f+1 matching answers include one from a correct replica, and f+1 correct replicas
+         always answer.
+Bugs     Replicas that run the same program have correlated failures, so one bug can make many
+         replicas Byzantine. `corrupt version=A wrong` puts a bug in version A, wherever it runs.
+         Even independently written versions fail together more often than chance predicts, as an
+         experiment with 27 versions showed.
 Cost     2n messages, 2 delays.
-Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).  Knight
+Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University). Knight
          and Leveson, "An experimental evaluation of the assumption of independence in multiversion
          programming" (1986), for the experiment.
 """
@@ -36,7 +38,7 @@ class Result(Decision):                  x: int; y: int
 class Client(Role):
     replicas: tuple[Pid, ...]
     f: int
-    x: int | None = None  # what it wants to know the square of
+    x: int | None = None  # the number whose square it has requested
     answers: Map[Pid, int] = Map()
 
     @upon(Compute)
@@ -46,7 +48,7 @@ class Client(Role):
 
     @upon(Answer)
     def vote(self, src: Pid, x: int, y: int) -> None:
-        """Believe what f+1 replicas say."""
+        """Accept a result once f+1 replicas have returned it."""
         if x == self.x and src in self.replicas:
             self.answers |= {src: y}
             if self.enough(y):
@@ -66,7 +68,7 @@ class Client(Role):
 
 
 class Replica(Role):
-    version: str  # of the program that it runs
+    version: str  # the program version that it runs
 
     @upon(Request)
     def answer(self, src: Pid, x: int) -> None:
@@ -84,8 +86,9 @@ label_as(Result, "{x}² = {y}")
 
 
 def setup(f: int = 1, versions: int = 0) -> Nodes:
-    """A client c and 2f+1 replicas p1.. that run so many versions of the program, A, B, ..; each
-    its own, if there are 0."""
+    """A client c and 2f+1 replicas p1.. that run `versions` versions of the program: A, B, ... With
+    versions=0, each replica runs its own.
+    """
     if f < 0 or versions < 0:
         raise ValueError("neither f nor the number of versions can be negative")
     p = pids("p", 2 * f + 1)
@@ -94,7 +97,7 @@ def setup(f: int = 1, versions: int = 0) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Two replicas for each one that is wrong, and one more."""
+    """Tolerating f faulty replicas takes 2f+1 replicas."""
     [f] = {node.f for node in nodes if isinstance(node, Client)}
     return Model(links=("duplicating", "reordering"), byzantine=f, resilience=2, among=Replica)
 
@@ -111,24 +114,24 @@ questions = inputs(Compute)
 results = outputs(Result)
 
 
-@always("BV.S1", sees=[results])
+@always("BV.S1", sees=[results], label="Correct result")
 def right(system: System) -> Verdict:
-    """The client gets the right result."""
+    """The client gets the correct result."""
     for pid, (x, y) in sorted(system.seen(results), key=repr):
         if y != x * x:
-            return Clash(f"{pid} believes that the square of {x} is {y}")
+            return Clash(f"{pid} accepts {y} as the square of {x}")
     return True
 
 
-@eventually("BV.L1", sees=[questions], lasting=False)
+@eventually("BV.L1", sees=[questions], lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """The client has asked, and no longer waits for a result."""
+    """The client has sent a request and received its result."""
     return bool(system.seen(questions)) and all(c.x is None for c in system.up(Client))
 
 
 @picture()
 def ballot(system: System) -> Table:
-    """What each replica has answered, and the program that it runs."""
+    """Each replica's program version and answer."""
     [client] = system.all(Client)
     wrong = {p.pid for p in system.all(Replica)} - {p.pid for p in system.correct(Replica)}
     rows = []

@@ -1,10 +1,10 @@
-"""What a program may do wrong."""
+"""Byzantine strategies for replicate and vote."""
 
 from protocols.byzantine.bft_vote import Replica
 
 
 class Wrong(Replica):
-    """A bug: each replica with this program gives the same wrong answer."""
+    """A software bug: every replica that runs this version returns the same wrong answer."""
 
     def compute(self, x: int) -> int:
         return x * x + 1

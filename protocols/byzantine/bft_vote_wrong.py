@@ -1,4 +1,4 @@
-"""Voting gone wrong."""
+"""Known bugs of replicate and vote."""
 
 from playground.protocol import breaks
 from protocols.byzantine.bft_vote import Client
@@ -6,7 +6,7 @@ from protocols.byzantine.bft_vote import Client
 
 @breaks("BV.S1", search="--corrupt p1 --forgeries 1")
 class FirstAnswer(Client):
-    """It believes the first answer."""
+    """The client accepts the first answer."""
 
     def enough(self, y: int) -> bool:
         return True
@@ -14,7 +14,7 @@ class FirstAnswer(Client):
 
 @breaks("BV.L1", search="--corrupt p1")
 class WaitsForAll(Client):
-    """It waits until all agree, which a single replica can prevent."""
+    """The client waits for all replicas to agree, which a single faulty replica can prevent."""
 
     def enough(self, y: int) -> bool:
         return list(self.answers.values()).count(y) == len(self.replicas)

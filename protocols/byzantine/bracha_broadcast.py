@@ -1,21 +1,22 @@
-"""Bracha's broadcast: all honest nodes deliver the same value or none does, though the sender lies.
+"""Bracha's broadcast: Byzantine reliable broadcast without signatures.
 
-A lying sender tells different nodes different things.  So nobody believes the sender alone: first
-the nodes tell each other what it told them, and then what nearly all of them were told.
+A Byzantine sender can equivocate: send different values to different nodes. So no node trusts the
+sender alone. The nodes first echo what they received, and then announce which value a quorum has
+echoed.
 
-Promise  No two honest nodes deliver different values.  If the sender is honest, all of them deliver
-         what it sent, and nothing else.  If one honest node delivers, all do in the end (totality).
-         If the sender lies, perhaps nobody ever delivers anything.
-Model    Asynchronous; reliable links, and a receiver knows who sent a message (`channel`).  At most
-         f of the n nodes lie, perhaps the sender among them, and n > 3f.  Nothing is signed.  A
-         node that crashes counts as a liar that keeps silent.
-Steps    SEND: the sender tells everybody its value.  ECHO: "this is what the sender told me."
-         READY: "more than (n+f)/2 nodes were told this", or "f+1 nodes are ready for it".  A node
-         that has 2f+1 READYs for a value delivers it.
-Why      Agreement: any two sets of more than (n+f)/2 nodes have more than f nodes in common, so an
-         honest one, and that one has echoed a single value.  So all honest nodes are ready for the
-         same value.  Totality: of 2f+1 nodes that are ready, f+1 are honest.  Their READYs reach
-         everybody, and f+1 READYs are enough to join, since one of them must be honest.
+Promise  No two honest nodes deliver different values. If the sender is honest, all honest nodes
+         deliver its value and no other. If one honest node delivers, all eventually do (totality).
+         If the sender is Byzantine, it is possible that no node delivers.
+Model    Asynchronous, with reliable, authenticated links (`channel`) and no signatures. At most f
+         of n > 3f nodes are Byzantine, possibly including the sender. A crashed node counts as a
+         silent Byzantine node.
+Steps    SEND: the sender broadcasts its value. ECHO: each node repeats the value it received from
+         the sender. READY: sent after more than (n+f)/2 matching ECHOs, or after f+1 matching
+         READYs (amplification). A node delivers a value after 2f+1 matching READYs.
+Why      Agreement: any two sets of more than (n+f)/2 nodes share more than f nodes, including an
+         honest one, which echoes only one value. So all honest READYs carry the same value.
+         Totality: of 2f+1 ready nodes, f+1 are honest. Their READYs reach every node, and f+1
+         READYs make a node ready, since one of them must be honest.
 Cost     (n-1)(2n+1) messages and 3 delays: 27 messages for n = 4, 90 for n = 7.
 Source   Bracha, "Asynchronous Byzantine agreement protocols" (1987).
 """
@@ -54,14 +55,14 @@ class Process(Role):
 
     @upon(Send)
     def echo(self, src: Pid, value: Value) -> None:
-        """Tell everybody what the sender told you, but only the first time."""
+        """Echo the sender's first value to all nodes."""
         if src == self.processes[0] and self.echoed is None and value in get_args(Value):
             self.echoed = value
             self.send(Echo(value), to=self.processes)
 
     @upon(Echo)
     def count_echo(self, src: Pid, value: Value) -> None:
-        """Get ready for a value that nearly all nodes were told."""
+        """Send READY for a value once more than (n+f)/2 nodes have echoed it."""
         if self.readied is None:
             self.echoes = Map({src: value}) | self.echoes
             if count(self.echoes, value) >= self.echo_quorum():
@@ -69,8 +70,9 @@ class Process(Role):
 
     @upon(Ready)
     def count_ready(self, src: Pid, value: Value) -> None:
-        """Join the nodes that are ready, if one of them must be honest.  Deliver when so many are
-        ready that all honest nodes will join."""
+        """Send READY after f+1 matching READYs, one of which must be honest. Deliver after 2f+1,
+        which guarantees that every honest node becomes ready.
+        """
         if self.delivered is not None:
             return
         self.readies = Map({src: value}) | self.readies
@@ -85,15 +87,15 @@ class Process(Role):
         self.send(Ready(value), to=self.processes)
 
     def echo_quorum(self) -> int:
-        """More than (n+f)/2 nodes: any two such sets have an honest node in common."""
+        """Return the ECHO threshold, above (n+f)/2: any two such sets share an honest node."""
         return (len(self.processes) + self.f) // 2 + 1
 
     def one_honest(self) -> int:
-        """So many nodes that one of them must be honest."""
+        """Return f+1, the smallest number of nodes that must include an honest one."""
         return self.f + 1
 
     def ready_quorum(self) -> int:
-        """So many nodes that the honest ones among them make everybody join."""
+        """Return 2f+1, so that the honest nodes among them make every other node ready."""
         return 2 * self.f + 1
 
     def __pane__(self) -> Pane:
@@ -111,34 +113,35 @@ class Process(Role):
 
 
 class Sender(Process):
-    """Takes part like all the others, and has a value to broadcast."""
+    """A node that also has a value to broadcast."""
 
     sent: bool = False
 
     @upon(Broadcast)
     def broadcast(self, value: Value) -> None:
-        """Tell everybody, once only: a second broadcast would need a number."""
+        """Broadcast the value, once only: a second broadcast would need a sequence number."""
         if not self.sent:
             self.sent = True
             self.send(Send(value), to=self.processes)
 
 
 def count(said: Map[Pid, Value], value: Value) -> int:
-    """How many nodes have said this."""
+    """Return how many nodes have sent this value."""
     return list(said.values()).count(value)
 
 
 def setup(n: int = 4, f: int = 1) -> Nodes:
-    """A sender s and n - 1 other nodes p1.., prepared for f liars."""
+    """A sender s and n - 1 other nodes p1.., configured to tolerate f Byzantine nodes."""
     if n < 2 or f < 0:
-        raise ValueError("there is a sender and at least one other node, and f is not negative")
+        raise ValueError("n must be at least 2, and f must not be negative")
     everybody = ("s", *pids("p", n - 1))
     return [Sender("s", everybody, f), *(Process(pid, everybody, f) for pid in everybody[1:])]
 
 
 def model(nodes: Nodes) -> Model:
-    """At most f liars, and fewer than a third of the nodes.  No node comes back from a crash, since
-    one that has forgotten what it said might say something else."""
+    """At most f nodes, and fewer than a third, are Byzantine. Crashed nodes do not recover, because
+    a node that has forgotten its messages might contradict them.
+    """
     [f] = {node.f for node in nodes if isinstance(node, Process)}
     bearable = min(f, (len(nodes) - 1) // 3)
     return Model(
@@ -151,7 +154,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """All that one node may tell another: every message, with either value."""
+    """Return every message that one node may send to another, with either value."""
     return [
         (src.pid, dst.pid, message)
         for src in nodes
@@ -167,7 +170,7 @@ deliveries = outputs(Delivered)
 
 
 def honest(system: System) -> set[Pid]:
-    """The nodes that neither lie nor are down."""
+    """Return the nodes that are neither Byzantine nor down."""
     return {p.pid for p in system.correct(Process)} & {p.pid for p in system.up(Process)}
 
 
@@ -175,15 +178,15 @@ def delivered_by(system: System, who: Iterable[Pid]) -> dict[Pid, Value]:
     return {pid: told.value for pid, told in system.seen(deliveries) if pid in who}
 
 
-@always("BB.S1", sees=[deliveries])
+@always("BB.S1", sees=[deliveries], label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two honest nodes deliver different values."""
     return at_most_one("delivered", delivered_by(system, honest(system)).items())
 
 
-@always("BB.S2", sees=[broadcasts, deliveries])
+@always("BB.S2", sees=[broadcasts, deliveries], label="Integrity")
 def integrity(system: System) -> Verdict:
-    """If the sender is honest, only what it has broadcast is delivered."""
+    """If the sender is honest, only the value that it broadcast is delivered."""
     asked = {asked.value for _, asked in system.seen(broadcasts)}
     for pid, value in sorted(delivered_by(system, honest(system)).items()):
         if system.correct(Sender) and value not in asked:
@@ -191,24 +194,25 @@ def integrity(system: System) -> Verdict:
     return True
 
 
-@eventually("BB.L1", sees=[deliveries], lasting=False)
+@eventually("BB.L1", sees=[deliveries], lasting=False, label="Validity")
 def validity(system: System) -> Verdict:
     """If the sender is honest, every honest node delivers."""
     loyal = honest(system)
     return "s" not in loyal or set(delivered_by(system, loyal)) == loyal
 
 
-@eventually("BB.L2", sees=[deliveries], lasting=False)
+@eventually("BB.L2", sees=[deliveries], lasting=False, label="Totality")
 def totality(system: System) -> Verdict:
-    """All honest nodes deliver, or none does.  That is also true before the first one delivers, so
-    judge it when no message is in flight."""
+    """All honest nodes deliver, or none does. This also holds before the first delivery, so check
+    it when no message is in flight.
+    """
     loyal = honest(system)
     return set(delivered_by(system, loyal)) in (set(), loyal)
 
 
 @picture()
 def progress(system: System) -> Table:
-    """How far each node has got, and with which value."""
+    """The value that each node has echoed, is ready for, and has delivered."""
     steps = {p.pid: (p.echoed, p.readied, p.delivered) for p in system.all(Process)}
     split = len({p.delivered for p in system.correct(Process)} - {None}) > 1
     rows = [
@@ -220,5 +224,5 @@ def progress(system: System) -> Table:
 
 @showpiece(first=["corrupt s two_faced"])
 def joined(system: System) -> Verdict:
-    """A node is ready for a value that the sender never told it: the others have convinced it."""
+    """A node is ready for a different value than the sender sent it, because of its peers."""
     return any(p.readied and p.echoed and p.readied != p.echoed for p in system.correct(Process))

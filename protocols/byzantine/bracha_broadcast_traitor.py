@@ -1,4 +1,4 @@
-"""Liars in Bracha's broadcast.  For any other lie, edit, drop and forge their messages by hand."""
+"""Byzantine strategies for Bracha's broadcast. For others, edit, drop and forge by hand."""
 
 from playground.protocol import Pid, upon
 from protocols.byzantine.bracha_broadcast import Broadcast, Echo, Process, Ready, Send, Sender
@@ -6,8 +6,9 @@ from protocols.byzantine.bracha_broadcast import Value
 
 
 class TwoFaced(Sender):
-    """It tells half of the others the value and the rest the opposite, and supports each half with
-    its own ECHO and READY."""
+    """An equivocating sender. It sends its value to half of the nodes and the opposite value to the
+    rest, and supports each half with its own ECHO and READY.
+    """
 
     @upon(Broadcast)
     def broadcast(self, value: Value) -> None:
@@ -21,7 +22,7 @@ class TwoFaced(Sender):
 
 
 class Contrary(Process):
-    """It says the opposite of whatever it has heard, to everybody."""
+    """The node broadcasts the opposite of every value that it should echo or be ready for."""
 
     @upon(Send)
     def echo(self, src: Pid, value: Value) -> None:

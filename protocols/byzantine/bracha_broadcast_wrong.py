@@ -1,4 +1,4 @@
-"""Bracha's broadcast gone wrong: each bug is a threshold that is too low, or a rule left out."""
+"""Known bugs of Bracha's broadcast: each lowers a threshold or omits a rule."""
 
 from playground.protocol import breaks, majority
 from protocols.byzantine.bracha_broadcast import Delivered, Process, Value
@@ -6,7 +6,7 @@ from protocols.byzantine.bracha_broadcast import Delivered, Process, Value
 
 @breaks("BB.L2", search="bb_no_join --until 1")
 class NoJoin(Process):
-    """It gets ready only by echoes, and never because others are ready."""
+    """A node sends READY only on a quorum of ECHOs, never on f+1 READYs (no amplification)."""
 
     def one_honest(self) -> int:
         return len(self.processes) + 1
@@ -14,8 +14,9 @@ class NoJoin(Process):
 
 @breaks("BB.L2", search="bb_ready_for_one --until 1")
 class DeliverAtF1(Process):
-    """It delivers when an honest node must be ready.  But a liar may have been ready for this node
-    alone, and then too few are left for the others."""
+    """A node delivers after f+1 READYs. A Byzantine node may have sent READY to this node only,
+    leaving too few for the others.
+    """
 
     def ready_quorum(self) -> int:
         return self.f + 1
@@ -23,7 +24,7 @@ class DeliverAtF1(Process):
 
 @breaks("BB.L2", search="bb_echo_only --until 1")
 class DeliverOnEcho(Process):
-    """It delivers as soon as it is ready, though the others may never be."""
+    """A node delivers as soon as it is ready, although the others may never become ready."""
 
     def get_ready(self, value: Value) -> None:
         super().get_ready(value)
@@ -33,7 +34,7 @@ class DeliverOnEcho(Process):
 
 @breaks("BB.S2", search="--corrupt p3 --forgeries 3")
 class JoinAtF(Process):
-    """It joins f nodes that are ready, and all of them may be liars."""
+    """A node becomes ready after f READYs, all of which may be Byzantine."""
 
     def one_honest(self) -> int:
         return self.f
@@ -41,7 +42,7 @@ class JoinAtF(Process):
 
 @breaks("BB.S1", search="--set n=5 --corrupt s --forgeries 10 --walks 20000")
 class Majorities(Process):
-    """It counts majorities, as if nobody lied.  Two majorities may have only a liar in common."""
+    """A node uses simple majorities as quorums. Two majorities may share only a Byzantine node."""
 
     def echo_quorum(self) -> int:
         return majority(self.processes)

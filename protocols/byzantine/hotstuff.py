@@ -1,27 +1,27 @@
-"""HotStuff: a replicated object among liars, whose leader can be replaced at little cost.
+"""HotStuff: BFT state machine replication with a linear view change.
 
-All votes go to the leader, which turns n-f of them into a certificate and sends that to all.  So a
-phase takes 2(n-1) messages and not n(n-1), and a new leader needs one certificate of each replica,
-where PBFT sends whole logs.  The price is a third phase.
+All votes go to the leader, which combines n-f of them into a quorum certificate (QC) and broadcasts
+it. A phase therefore takes 2(n-1) messages instead of n(n-1), and a new leader needs one
+certificate per replica, where PBFT sends whole logs. The price is a third phase.
 
 Promise  Correct replicas execute the same requests in the same order, and a correct client gets the
-         result.  Once delays are bounded, a correct leader that has enough time decides.
-Model    As PBFT: asynchronous, lossy links, signed messages, at most f of n > 3f replicas lie.  Who
-         forgets what it has signed counts as a liar.
-Chain    A proposal is a whole history of requests.  In each view the leader, v mod n, adds one to
-         the highest certified chain that n-f replicas have shown it.
-Steps    PREPARE: "vote for this chain." PRE-COMMIT shows the certificate of these votes, and
-         COMMIT that of the next ones.  Whoever gets it locks the chain.  DECIDE shows the third
-         one: execute.  A replica votes for a chain that extends the one it has locked, or that
-         comes with a certificate of a later view.
-Why      A decided chain is locked by f+1 honest replicas, so no other one gets n-f votes, unless a
-         later certificate shows that it can't have been decided.  The third phase is there for
-         progress: when a replica locks a chain, f+1 honest ones have its certificate, so every new
-         leader hears of it.
-Pace     Who gives up waits for others: it tells all of them which view it wants, and they join f+1.
-         This is not part of the paper, nor of the cost.
-Cost     9n-7 messages for a request, 9 delays: 29 messages for n = 4, 56 for n = 7, 83 for n = 10;
-         PBFT takes 29, 92 and 191, and 5 delays.  A new view takes n-1 messages.
+         result. Once delays are bounded, a correct leader with a long enough view decides.
+Model    As in PBFT: asynchronous, with lossy links and signed messages. At most f of n > 3f
+         replicas are Byzantine. A replica that forgets what it has signed counts as Byzantine.
+Chain    A proposal is a whole sequence of requests. In each view the leader, v mod n, adds one
+         request to the highest certified chain that n-f replicas have reported.
+Steps    PREPARE asks for votes on a chain. PRE-COMMIT carries the certificate for those votes, and
+         COMMIT the certificate for the second round, on which a replica locks the chain. DECIDE
+         carries the third certificate, on which it executes. A replica votes for a chain that
+         extends its locked chain, or that comes with a certificate from a later view.
+Why      A decided chain is locked by f+1 honest replicas, so no conflicting chain gets n-f votes; a
+         lock yields only to a later certificate, which proves that the locked chain was not
+         decided. The third phase is for liveness: when a replica locks a chain, f+1 honest replicas
+         hold its certificate, so every new leader learns of it.
+Pace     The pacemaker: a replica that times out broadcasts the view it wants and waits for the
+         others, which join once f+1 have asked. This is not part of the paper, or of the cost.
+Cost     9n-7 messages and 9 delays per request: 29 messages for n = 4, 56 for n = 7, 83 for n = 10.
+         PBFT takes 29, 92 and 191 messages, and 5 delays. A view change takes n-1 messages.
 Source   Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus with Linearity and
          Responsiveness" (2019).
 """
@@ -45,7 +45,7 @@ PHASES: tuple[Phase, ...] = ("prepare", "precommit", "commit")
 
 # fmt: off
 class Vote(Message,      label="VOTE", signed=True): v: View; phase: Phase; chain: Chain
-QC = frozenset[Signed[Vote]]  # a quorum certificate: n-f votes for the same; empty at the beginning
+QC = frozenset[Signed[Vote]]  # a quorum certificate: n-f matching votes; initially empty
 class NewView(Message,   label="NEW-VIEW"):          v: View; high: QC
 class Prepare(Message,   label="PREPARE"):           v: View; chain: Chain; high: QC
 class PreCommit(Message, label="PRE-COMMIT"):        qc: QC
@@ -59,14 +59,15 @@ START = Vote(0, "prepare", ())
 
 
 class Client(pbft.Client):
-    """It begins with the leader of view 1."""
+    """A PBFT client that starts with the leader of view 1."""
 
     v: View = 1
 
 
 class Orderer(Role):
-    """Takes requests, executes them, and gives up on a leader that is too slow.  How the order gets
-    its certificates is another matter: see `Replica`, and `hotstuff_chained`."""
+    """Request handling, execution and view timeouts, shared by both HotStuff variants. `Replica`
+    and `hotstuff_chained` add the voting that certifies the order.
+    """
 
     replicas: tuple[Pid, ...]
     f: int
@@ -75,10 +76,10 @@ class Orderer(Role):
     v: View = 1
     waiting: Map[Digest, Signed[Operation]] = Map()
     state: Value = initially(lambda self: OBJECTS[self.object].initial)
-    replies: Map[Pid, tuple[int, Value]] = Map()  # the last one to each client
+    replies: Map[Pid, tuple[int, Value]] = Map()  # the last reply to each client
     failed: int = 0  # views since the last decision: the timeout doubles with each
-    proposed: View = 0  # as a leader, in this view
-    views: Map[Pid, View] = Map()  # the last view that each replica wanted
+    proposed: View = 0  # the last view in which it proposed as the leader
+    views: Map[Pid, View] = Map()  # the last view that each replica asked for
 
     # ---- requests
 
@@ -99,11 +100,11 @@ class Orderer(Role):
         return m.by not in self.replicas
 
     def propose(self) -> None:
-        """As the leader: a chain for this view's phases, or a block for its only one."""
+        """Propose as the leader: a chain in basic HotStuff, or a block in chained HotStuff."""
         raise NotImplementedError
 
     def apply(self, m: Signed[Operation]) -> Value:
-        """A request that is there twice is executed once."""
+        """Execute a request and reply, unless it is a duplicate of one already executed."""
         result = None
         if self.is_new(m):
             self.state, result = applied(self.object, self.state, m.body.f, m.body.value)
@@ -126,15 +127,18 @@ class Orderer(Role):
 
     @upon(Timeout)
     def give_up(self) -> None:
-        """Move on, and tell everybody; or call the others again, if too few have got here."""
+        """On a timeout, move to the next view and announce it. If too few replicas have reached the
+        current view, announce that view again instead.
+        """
         here = [v for v in self.views.values() if v >= self.v]
         alone = self.v > 1 and len(here) < self.quorum()
         self.failed += not alone
         self.enter(self.v if alone else self.v + 1)
 
     def join(self, src: Pid, v: View) -> None:
-        """Follow f+1 replicas that want another view, or want this one to begin anew: one of them
-        is honest."""
+        """Join a later view, or re-enter the current one, once f+1 replicas ask for it: at least
+        one of them is honest.
+        """
         self.views |= {src: v}
         mine = self.views.get(self.pid, 0)
         ahead = sorted(v for v in self.views.values() if self.v <= v > mine)
@@ -142,12 +146,13 @@ class Orderer(Role):
             self.enter(ahead[0])
 
     def enter(self, v: View) -> None:
-        """Show the others a certificate: of a kind that depends on the phases."""
+        """Enter view v and broadcast a certificate, whose kind depends on the variant."""
         raise NotImplementedError
 
     def is_near(self, v: View, certified: View) -> bool:
-        """Go at most one view beyond your own, or beyond a certificate.  Otherwise a liar could
-        lure you so far ahead that the others never catch up."""
+        """Return whether v is at most one view beyond the current or certified view. Without this
+        limit, a Byzantine leader could move a replica so far ahead that the others never catch up.
+        """
         return v <= max(self.v, certified) + 1
 
     def leader(self, v: View) -> Pid:
@@ -159,7 +164,7 @@ class Orderer(Role):
         return len(self.replicas) - self.f
 
     def valid(self, qc: frozenset[Signed]) -> bool:
-        """n-f different replicas have signed the same vote."""
+        """Return whether the certificate is empty or has n-f replicas' signatures on one vote."""
         signers = {s.by for s in qc if s.by in self.replicas}
         return not qc or (len({s.body for s in qc}) == 1 and len(signers) >= self.quorum())
 
@@ -173,19 +178,19 @@ class Orderer(Role):
 
 
 class Replica(Orderer):
-    """Takes a chain through three phases in each view."""
+    """A replica of basic HotStuff, which takes one chain through three phases per view."""
 
     voted: tuple[View, int] = (0, 0)  # the view and phase of its last vote
-    prepared: QC = frozenset()  # the highest certificate that it knows
+    prepared: QC = frozenset()  # its highest prepare certificate
     lock: QC = frozenset()
     chain: Chain = ()  # what it has executed
-    shown: Map[Pid, QC] = Map()  # the certificate that each replica has last shown
-    votes: frozenset[Signed[Vote]] = frozenset()  # as a leader
+    shown: Map[Pid, QC] = Map()  # the certificate that each replica reported last
+    votes: frozenset[Signed[Vote]] = frozenset()  # votes collected as the leader
 
     # ---- the leader
 
     def propose(self) -> None:
-        """Once in a view, when n-f replicas have shown their certificates, extend the highest."""
+        """Once per view, after n-f replicas have reported certificates, extend the highest one."""
         shown = [self.shown[src] for src, v in self.views.items() if v == self.v]
         ready = self.v == 1 or len(shown) >= self.quorum()
         if self.pid == self.leader(self.v) and self.proposed < self.v and self.waiting and ready:
@@ -197,7 +202,7 @@ class Replica(Orderer):
 
     @upon(Vote)
     def count(self, src: Pid, v: View, phase: Phase, chain: Chain) -> None:
-        """Make a certificate of n-f votes, and show it to all."""
+        """Combine n-f votes into a quorum certificate, and broadcast it."""
         vote = self.original()
         if src in self.replicas and v == self.v and vote not in self.votes:
             self.votes |= {vote}
@@ -217,7 +222,7 @@ class Replica(Orderer):
 
     @upon(Prepare)
     def prepare(self, src: Pid, v: View, chain: Chain, high: QC) -> None:
-        """Vote for a chain that extends the certificate that comes with it, if it is safe."""
+        """Prepare phase: vote for the chain if it extends its certificate and is safe."""
         due = src == self.leader(v) and v >= self.v and self.is_near(v, certified(high).v)
         if due and self.valid(high) and extends(chain, certified(high).chain):
             if not (self.safe(chain, high) and all(map(self.is_genuine, chain))):
@@ -230,7 +235,7 @@ class Replica(Orderer):
             self.vote(v, "prepare", chain)
 
     def safe(self, chain: Chain, high: QC) -> bool:
-        """It keeps what is locked, or is backed by a certificate of a later view."""
+        """Apply the safeNode rule: the chain extends the lock, or has a QC from a later view."""
         locked = certified(self.lock)
         return extends(chain, locked.chain) or certified(high).v > locked.v
 
@@ -248,7 +253,7 @@ class Replica(Orderer):
 
     @upon(Decide)
     def decide(self, src: Pid, qc: QC) -> None:
-        """What is decided is decided, in whatever view you are."""
+        """Decide phase: execute a chain that has a commit certificate, from any view."""
         said = certified(qc)
         if self.valid(qc) and said.phase == "commit" and len(said.chain) >= len(self.chain):
             self.execute(said.chain)
@@ -259,7 +264,7 @@ class Replica(Orderer):
                 self.watch()
 
     def shows(self, qc: QC, phase: Phase) -> bool:
-        """A certificate of this phase, and not of an old view."""
+        """Check that a certificate is valid, for this phase and not stale, and enter its view."""
         said = certified(qc)
         if not (qc and self.valid(qc) and said.phase == phase and said.v >= self.v):
             return False
@@ -267,7 +272,7 @@ class Replica(Orderer):
         return True
 
     def vote(self, v: View, phase: Phase, chain: Chain) -> None:
-        """Once in each phase of a view, and never backwards."""
+        """Vote at most once per phase and view, and never in an earlier one."""
         if self.may_vote(v, phase):
             self.voted = (v, PHASES.index(phase) + 1)
             self.send(Vote(v, phase, chain), to=self.leader(v))
@@ -283,13 +288,13 @@ class Replica(Orderer):
     # ---- views
 
     def enter(self, v: View) -> None:
-        """Show the next leader the highest certificate that you know, and call the others."""
+        """Enter view v and broadcast NEW-VIEW with this replica's highest certificate."""
         self.follow(v)
         self.send(NewView(v, self.prepared), to=self.replicas)
         self.watch()
 
     def follow(self, v: View) -> None:
-        """Forget the votes of the view before."""
+        """Advance to view v, discarding the votes of the previous view."""
         if v > self.v:
             self.v, self.votes = v, frozenset()
 
@@ -307,7 +312,7 @@ class Replica(Orderer):
 
 
 def certified(qc: QC) -> Vote:
-    """What a certificate says."""
+    """Return the vote that a certificate certifies."""
     return next((s.body for s in qc), START)
 
 
@@ -316,7 +321,7 @@ def extends(chain: Chain, other: Chain) -> bool:
 
 
 def _tip(chain: Chain) -> str:
-    """A chain by its height and last request."""
+    """Describe a chain by its height and last request."""
     return f"#{len(chain)} {describe(chain[-1].body)}" if chain else "empty chain"
 
 
@@ -336,7 +341,7 @@ label_as(Executed, lambda e: f"#{e.n} {pbft.digest_label(e.d)}")
 def setup(
     f: int = 1, clients: int = 1, object: Kind = "register", patience: Instant = Instant(10)
 ) -> Nodes:
-    """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
+    """Clients c1.. of an object, and 3f+1 replicas r0.. that tolerate f Byzantine faults."""
     if patience < 0:
         raise ValueError("patience must not be negative")
     if f < 1 or clients < 1:
@@ -364,7 +369,7 @@ workload = pbft.workload
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What the leader of view 1 may say: a chain of any request, with a certificate or without."""
+    """Return what the leader of view 1 may forge: a PREPARE or a QC for any request."""
     replicas = [node for node in nodes if isinstance(node, Replica)]
     first, leader, *others = [replica.pid for replica in replicas]
     quorum = [leader, first, *others][: replicas[0].quorum()]
@@ -387,17 +392,17 @@ def honest(system: System) -> set[Pid]:
     return {node.pid for node in system.correct(Orderer)}
 
 
-@always("HS.S1", sees=[executions])
+@always("HS.S1", sees=[executions], label="Total order")
 def one_order(system: System) -> Verdict:
-    """No two correct replicas execute different requests at the same place."""
+    """No two correct replicas execute different requests at the same position."""
     loyal = honest(system)
     done = ((e.n, r, e.d) for r, e in system.seen(executions) if r in loyal)
     return at_most_one_per("place", "executes", done)
 
 
-@always("HS.S2", sees=[certificates])
+@always("HS.S2", sees=[certificates], label="One certificate per view")
 def one_certificate(system: System) -> Verdict:
-    """In a view only one chain gets a certificate of its first phase."""
+    """At most one chain gets a prepare certificate in each view."""
     first: dict[View, Chain] = {}
     for pid, qc in system.seen(certificates):
         said = certified(qc)
@@ -406,9 +411,9 @@ def one_certificate(system: System) -> Verdict:
     return True
 
 
-@always("HS.S3", sees=[certificates, locks])
+@always("HS.S3", sees=[certificates, locks], label="No hidden lock")
 def no_hidden_lock(system: System) -> Verdict:
-    """If a correct replica has locked a chain, f+1 correct ones have a certificate as high."""
+    """If a correct replica locks a chain, f+1 correct ones hold a certificate at least as high."""
     loyal = honest(system)
     known = dict.fromkeys(loyal, 0)
     for pid, qc in system.seen(certificates):
@@ -417,7 +422,7 @@ def no_hidden_lock(system: System) -> Verdict:
     needed = system.all(Replica)[0].f + 1
     for pid, qc in system.seen(locks):
         if pid in loyal and sum(v >= certified(qc).v for v in known.values()) < needed:
-            return Clash(f"{pid} has locked a chain of which fewer than {needed} replicas know")
+            return Clash(f"{pid} has locked a chain known to fewer than {needed} replicas")
     return True
 
 

@@ -1,20 +1,20 @@
-"""Chained HotStuff: every view is a phase of the requests before it.
+"""Chained HotStuff: pipelined BFT replication with a new leader in every view.
 
-The three phases of HotStuff do the same: the leader shows a certificate, and all vote.  So one kind
-of message is enough, and each view has a new leader, which adds a block to the chain.  The votes
-for it are the first phase of this block, the second phase of the block before, and so on.
+HotStuff's three phases have the same shape: the leader broadcasts a quorum certificate, and all
+replicas vote. So one message type is enough. Each view has a new leader, which adds a block to the
+chain. The votes for that block are its first phase, the second phase of its parent, and so on.
 
-Promise  As HotStuff.
-Model    As HotStuff.
-Steps    GENERIC: the leader of view v adds a block to the highest certified chain that it knows,
-         and shows the certificate.  The votes go to the leader of view v+1.  If that is dead, they
-         are given to the next one: with n = 4 and a dead replica, no four leaders in a row are
-         alive, and nothing would ever be decided.
-Rules    A certificate for a chain locks what comes before its last block.  It decides what comes
-         before its last two, if the last three blocks are of consecutive views: in a gap between
-         them another chain may have got a certificate.
-Cost     2(n-1) messages for each view, so as much for each request if there are many; and for a
-         single request as much as in HotStuff, as three views with empty blocks have to follow.
+Promise  As in HotStuff: correct replicas execute the same requests in the same order.
+Model    As in HotStuff.
+Steps    GENERIC: the leader of view v adds a block to its highest certified chain, and attaches the
+         certificate. The votes go to the leader of view v+1. If that leader is down, they are
+         resent to the next one. Otherwise nothing would ever be decided with n = 4 and one crashed
+         replica, because no four consecutive leaders would be up.
+Rules    A certificate for a chain locks everything before its last block. It decides everything
+         before its last two blocks if the last three are from consecutive views (the three-chain
+         rule). In a gap between views, another chain may have been certified.
+Cost     2(n-1) messages per view, and so per request when the pipeline is full. A single request
+         costs as much as in HotStuff, because three views with empty blocks must follow it.
 Source   Yin, Malkhi, Reiter, Golan Gueta and Abraham, "HotStuff: BFT Consensus with Linearity and
          Responsiveness" (2019), section 5.
 """
@@ -34,25 +34,25 @@ from protocols.byzantine.pbft import Operation, View, named
 class Block(Record):                              v: View; m: Signed[Operation] | None
 Chain = tuple[Block, ...]
 class Vote(Message,    label="VOTE", signed=True): chain: Chain
-QC = frozenset[Signed[Vote]]  # n-f votes for the same chain; empty at the beginning
+QC = frozenset[Signed[Vote]]  # n-f votes for the same chain; initially empty
 class NewView(Message, label="NEW-VIEW"):          v: View; high: QC
 class Generic(Message, label="GENERIC"):           chain: Chain; justify: QC
 # fmt: on
 
 
 class Replica(Orderer):
-    """Adds a block in each view."""
+    """A replica of chained HotStuff, in which each view adds one block."""
 
     voted: Chain = ()  # what it has last voted for
     high: QC = frozenset()  # the highest certificate that it knows
     lock: Chain = ()
     chain: Chain = ()  # what it has executed
-    votes: QC = frozenset()  # as the next leader
+    votes: QC = frozenset()  # votes collected as the next leader
 
     # ---- the leader
 
     def propose(self) -> None:
-        """Add a block, as long as somebody waits or needs more blocks to execute the last ones."""
+        """Propose a block while requests are waiting or recent blocks still need successors."""
         done = certified(self.high)
         asked = [*self.views.values()].count(self.v) >= self.quorum()
         ready = asked or view(done) == self.v - 1
@@ -66,7 +66,7 @@ class Replica(Orderer):
 
     @upon(Vote)
     def count(self, src: Pid, chain: Chain) -> None:
-        """As the next leader, make a certificate of n-f votes, and go on."""
+        """As the next leader, combine n-f votes into a certificate, and propose the next block."""
         if src in self.replicas and view(chain) > view(certified(self.high)):
             self.votes |= {self.original()}
             qc = frozenset(s for s in self.votes if s.body.chain == chain)
@@ -86,7 +86,7 @@ class Replica(Orderer):
 
     @upon(Generic)
     def vote(self, src: Pid, chain: Chain, justify: QC) -> None:
-        """Once in a view, for a block on top of the certified chain, if it is safe."""
+        """Vote once per view, for a safe block that directly extends the certified chain."""
         v = view(chain)
         due = src == self.leader(v) and v >= self.v - 1 and v > view(self.voted)
         due = due and self.is_near(v, view(certified(justify)))
@@ -101,12 +101,12 @@ class Replica(Orderer):
                 self.send(Vote(chain), to=self.leader(v + 1))
 
     def is_safe(self, chain: Chain, justify: QC) -> bool:
-        """It keeps what is locked, or is backed by a certificate of a later view."""
+        """Apply the safeNode rule: the chain extends the lock, or has a QC from a later view."""
         extends = chain[: len(self.lock)] == self.lock
         return extends or view(certified(justify)) > view(self.lock)
 
     def learn(self, qc: QC) -> None:
-        """A higher certificate moves the lock, and may decide something."""
+        """Adopt a higher certificate, advance the lock, and execute any newly decided blocks."""
         chain = certified(qc)
         if view(chain) > view(certified(self.high)):
             self.high = qc
@@ -116,8 +116,9 @@ class Replica(Orderer):
             self.execute(self.decided(chain))
 
     def decided(self, chain: Chain) -> Chain:
-        """Up to the last block with two more of consecutive views on top.  All blocks of a
-        certified chain have certificates, since each was put on one."""
+        """Return the prefix up to the last block that is followed by two from consecutive views.
+        Every block of a certified chain is certified, because its successor was built on that.
+        """
         views = [block.v for block in chain]
         ends = [i for i in range(1, len(chain) - 1) if self.in_a_row(*views[i - 1 : i + 2])]
         return chain[: max(ends, default=0)]
@@ -138,7 +139,7 @@ class Replica(Orderer):
     # ---- views
 
     def enter(self, v: View) -> None:
-        """Your last vote went to a leader that does nothing, so give it to the next one as well."""
+        """Enter view v, and resend the last vote to its leader, since the previous one failed."""
         self.follow(v)
         if self.voted:
             self.send(Vote(self.voted), to=self.leader(v))
@@ -164,17 +165,17 @@ class Replica(Orderer):
 
 
 def certified(qc: QC) -> Chain:
-    """The chain of a certificate."""
+    """Return the chain that a certificate certifies."""
     return next((s.body.chain for s in qc), ())
 
 
 def view(chain: Chain) -> View:
-    """Of its last block."""
+    """Return the view of the chain's last block."""
     return chain[-1].v if chain else 0
 
 
 def _tip(chain: Chain) -> str:
-    """A chain by its last block; B0 is the genesis block."""
+    """Name a chain by its last block; B0 is the genesis block."""
     return f"B{view(chain)}"
 
 
@@ -194,7 +195,7 @@ label_as(
 def setup(
     f: int = 1, clients: int = 1, object: Kind = "register", patience: Instant = Instant(10)
 ) -> Nodes:
-    """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
+    """Clients c1.. of an object, and 3f+1 replicas r0.. that tolerate f Byzantine faults."""
     same = hotstuff.setup(f, clients, object, patience)
     users = [node for node in same if isinstance(node, Client)]
     r = tuple(node.pid for node in same[clients:])
@@ -229,7 +230,7 @@ def chain_of_blocks(system: System) -> Table:
 
 
 def _staged(replica: Replica, chain: Chain) -> str:
-    """The last block of a chain, and how far it has come at this replica."""
+    """Describe a chain's last block and the stage that it has reached at this replica."""
     if chain == replica.chain[: len(chain)]:
         return f"{_tip(chain)} ✓"
     stages = {certified(replica.high): " QC", replica.lock: " lock"}

@@ -1,4 +1,4 @@
-"""Chained HotStuff gone wrong."""
+"""Known bugs of chained HotStuff."""
 
 from playground.protocol import breaks
 from protocols.byzantine.hotstuff_chained import Replica
@@ -7,8 +7,9 @@ from protocols.byzantine.pbft import View
 
 @breaks("HS.S1", search="hs_gap --until 6 --timers 0")
 class AnyThree(Replica):
-    """It decides with any three certified blocks in a row.  But if their views are not consecutive,
-    another chain may have got a certificate between them."""
+    """A replica decides on any three successive certified blocks. If their views are not
+    consecutive, another chain may have been certified in between.
+    """
 
     def in_a_row(self, first: View, second: View, third: View) -> bool:
         return True

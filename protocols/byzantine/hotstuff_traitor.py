@@ -1,10 +1,10 @@
-"""Leaders of HotStuff that lie."""
+"""Byzantine leader strategies for HotStuff."""
 
 from protocols.byzantine.hotstuff import Prepare, Replica
 
 
 class Revisionist(Replica):
-    """As the leader it begins a new chain, as if nothing had been certified."""
+    """The leader proposes a new chain, as if nothing had been certified."""
 
     def propose(self) -> None:
         if self.pid == self.leader(self.v) and self.proposed < self.v and self.waiting:

@@ -1,4 +1,4 @@
-"""HotStuff gone wrong: each bug leaves out one of its rules."""
+"""Known bugs of HotStuff: each omits one rule."""
 
 from playground.protocol import Pid, Signed, breaks, upon
 from protocols.byzantine.pbft import Operation, View
@@ -7,7 +7,7 @@ from protocols.byzantine.hotstuff import QC, Chain, Phase, PreCommit, Replica, c
 
 @breaks("HS.S2", search="--set clients=2 --corrupt r1 --forgeries 6 --timers 0")
 class VoteTwice(Replica):
-    """It votes for whatever the leader proposes, also twice in a view."""
+    """A replica votes for every proposal of the leader, even twice in one view."""
 
     def may_vote(self, v: View, phase: Phase) -> bool:
         return True
@@ -15,7 +15,7 @@ class VoteTwice(Replica):
 
 @breaks("HS.S1", search="hs_no_lock --until 2 --timers 0 --walks 20000")
 class NoLock(Replica):
-    """It votes for a chain that leaves out what it has locked."""
+    """A replica ignores its lock, and votes for a chain that conflicts with it."""
 
     def safe(self, chain: Chain, high: QC) -> bool:
         return True
@@ -23,7 +23,7 @@ class NoLock(Replica):
 
 @breaks("HS.S3", search="--timers 0")
 class TwoPhases(Replica):
-    """It locks a chain with the first certificate, when perhaps nobody else has that."""
+    """A replica locks a chain on the first certificate, which no other replica may have."""
 
     @upon(PreCommit)
     def pre_commit(self, src: Pid, qc: QC) -> None:
@@ -34,7 +34,7 @@ class TwoPhases(Replica):
 
 @breaks("answered")
 class NoOr(Replica):
-    """It votes for nothing but what it has locked, whatever certificates it sees."""
+    """A replica votes only for extensions of its lock, even if it sees a later certificate."""
 
     def safe(self, chain: Chain, high: QC) -> bool:
         return extends(chain, certified(self.lock).chain)
@@ -42,7 +42,7 @@ class NoOr(Replica):
 
 @breaks("linearizable", search="hs_invented_request --until 2 --timers 0 --walks 200")
 class AnySigner(Replica):
-    """It does not check that a client signed the request, so a leader can invent one."""
+    """A replica does not check that a client signed the request, so a leader can invent one."""
 
     def is_genuine(self, m: Signed[Operation]) -> bool:
         return True

@@ -1,30 +1,32 @@
-"""PBFT: clients use a replicated object as if it were one, though f of 3f+1 replicas lie.
+"""PBFT: practical Byzantine fault tolerance (BFT) for state machine replication.
 
-One replica, the primary, numbers the requests.  The others check that it tells all of them the
-same, and replace it if it does not, or if it is slow.
+One replica, the primary, assigns sequence numbers to requests. The backups check that it does not
+equivocate, and replace it in a view change if it does, or if it is slow.
 
 Promise  Correct replicas execute the same requests in the same order, each once, and a correct
-         client gets the result.  If delays do not grow for ever, every request is answered.
-Model    Asynchronous; links lose, duplicate and reorder messages.  Messages are signed (`sig`).  At
-         most f of n > 3f replicas lie.  A replica that forgets what it said counts as a liar, so
-         none comes back from a crash.
-Steps    PRE-PREPARE: the primary of view v gives request m, of digest d, the number n.  PREPARE:
-         "the primary told me the same." A replica with 2f of these from different backups is
-         prepared: nobody else can be prepared for another request with this v and n.  COMMIT: "I
-         am prepared." With 2f+1 of these a replica executes the request, after all lower numbers.
-         The client waits for f+1 equal REPLYs, since one of them must be honest.
-Views    A backup that waits too long for a request moves on to the next view.  Its VIEW-CHANGE
-         shows the certificates of all requests for which it is prepared.  The next primary, which
-         is v mod n, shows 2f+1 of these in its NEW-VIEW, and proposes again what they prove.
-Why      Any 2f+1 replicas share f+1 with any other 2f+1, so an honest one.  If an honest one has
-         executed a request, 2f+1 have said that they are prepared for it.  So every later NEW-VIEW
-         contains its certificate, or a stable checkpoint that covers it.  Among several
-         certificates for the same number, the one of the highest view counts.
-State    Every `period` executions the replicas sign a CHECKPOINT of their state.  2f+1 equal ones
-         make it stable: then the log up to there can go, and who lags behind can FETCH the state.
-         A replica whose log is full, or that still lacks the state, resends these in a view change.
-Cost     2n^2-n+1 messages for a request, 5 delays: 29 messages for f = 1, 92 for f = 2, 191 for
-         f = 3.  A view change takes n(n-1) VIEW-CHANGEs and n-1 NEW-VIEWs.
+         client gets the result. Every request is answered unless delays grow without bound.
+Model    Asynchronous. Links lose, duplicate and reorder messages. Messages are signed (`sig`). At
+         most f of n > 3f replicas are Byzantine. A replica that forgets what it has sent counts as
+         Byzantine, so crashed replicas do not recover.
+Steps    PRE-PREPARE: the primary of view v assigns sequence number n to request m, with digest d.
+         PREPARE: each backup confirms that assignment to all replicas. With 2f matching PREPAREs
+         from different backups, a replica is prepared: no correct replica can be prepared for
+         another request with this v and n. COMMIT: it announces that it is prepared. With 2f+1
+         COMMITs it executes the request, after all lower numbers. The client waits for f+1 matching
+         REPLYs, since one of them must be honest.
+Views    A backup that waits too long for a request starts a view change. Its VIEW-CHANGE carries a
+         prepared certificate for each request it has prepared. The next primary, v mod n, includes
+         2f+1 VIEW-CHANGEs in its NEW-VIEW, and proposes the certified requests again.
+Why      Any two quorums of 2f+1 share f+1 replicas, including an honest one. If an honest replica
+         has executed a request, 2f+1 have announced that they are prepared for it. So every later
+         NEW-VIEW contains its certificate, or a stable checkpoint that covers it. Among several
+         certificates for one number, the one with the highest view wins.
+State    After every `period` executions, each replica signs a CHECKPOINT of its state. 2f+1
+         matching CHECKPOINTs make it stable: the log up to it is discarded, and a lagging replica
+         can FETCH the state. A replica whose log is full, or that still lacks the state, resends
+         these messages in a view change.
+Cost     2n^2-n+1 messages and 5 delays per request: 29 messages for f = 1, 92 for f = 2, 191 for f
+         = 3. A view change takes n(n-1) VIEW-CHANGEs and n-1 NEW-VIEWs.
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance" (1999).
 """
 
@@ -42,9 +44,9 @@ from playground.protocol.pictures import Cell, Table, grid, of_nodes, picture
 from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, applied
 
 View = Annotated[int, ranked]
-Replies = Map[Pid, tuple[int, Value]]  # the last one to each client, and its timestamp
+Replies = Map[Pid, tuple[int, Value]]  # the last reply to each client, with its timestamp
 Snapshot = tuple[Value, Replies]
-NULL: Digest = "null"  # of a request that does nothing: it fills a gap
+NULL: Digest = "null"  # the digest of the no-op request that fills a gap
 
 
 # fmt: off
@@ -71,13 +73,13 @@ class Executed(Output):                                      n: int; d: Digest; 
 
 
 class Client(services.Client):
-    """Sends its request to the primary; to all replicas, if the answer takes too long."""
+    """A client, which sends each request to the primary, and to all replicas after a timeout."""
 
     replicas: tuple[Pid, ...]
     f: int
     patience: Instant
-    v: View = 0  # as far as it knows
-    t: int = 0  # of its last request
+    v: View = 0  # the latest view that it knows of
+    t: int = 0  # the timestamp of its last request
     pending: Order = None
     replies: Map[Pid, Value] = Map()
 
@@ -106,7 +108,7 @@ class Client(services.Client):
 
     @upon(Reply)
     def reply(self, src: Pid, v: View, t: int, result: Value) -> None:
-        """Believe f+1 replicas that say the same: one of them is honest."""
+        """Accept a result after f+1 matching replies: at least one is from an honest replica."""
         if self.pending is None or t != self.t or src not in self.replicas:
             return
         self.replies |= {src: result}
@@ -129,33 +131,36 @@ class Client(services.Client):
 
 
 class Orderer(Role):
-    """Orders and executes requests in a view.  How views change is another matter: see `Replica`,
-    and `pbft_mac` for replicas that sign nothing."""
+    """Normal-case operation and checkpoints, shared by the PBFT variants. `Replica` adds the signed
+    view change, and `pbft_mac` one without signatures.
+    """
 
     replicas: tuple[Pid, ...]
     f: int
     object: Kind
-    period: int  # a checkpoint after every so many executions
+    period: int  # executions between checkpoints
     patience: Instant
-    version: str  # of the program that it runs
+    version: str  # the program version that it runs
     v: View = 0
     changing: bool = False  # from VIEW-CHANGE to NEW-VIEW
     log: frozenset[Signed] = frozenset()  # signed messages with numbers above h
     waiting: Map[Digest, Signed[Operation]] = Map()  # requests that are not executed yet
-    executed: int = 0  # up to this number
+    executed: int = 0  # the highest executed sequence number
     state: Value = initially(lambda self: OBJECTS[self.object].initial)
     replies: Replies = Map()
     h: int = 0  # the last stable checkpoint
-    C: Stable = frozenset()  # what proves that it is stable
+    C: Stable = frozenset()  # the certificate of that checkpoint
     snapshots: Map[int, Snapshot] = Map()  # at h, and at checkpoints that are not stable yet
-    views: Map[Pid, View] = Map()  # the last view to which each replica wanted to change
+    views: Map[Pid, View] = Map()  # the last view that each replica asked for
     failed: int = 0  # views since the last execution: the timeout doubles with each
 
     # ---- requests
 
     @upon(Request)
     def receive(self, src: Pid, m: Signed[Operation]) -> None:
-        """Tell the primary, and see to it that it acts.  What is done is only answered again."""
+        """Forward a new request to the primary and start the timer. For an executed request, only
+        resend the reply.
+        """
         last, result = self.replies.get(m.by, (0, None))
         if m.body.t == last and src == m.by:
             self.answer(src, last, result)
@@ -166,11 +171,11 @@ class Orderer(Role):
                 self.send(Request(m), to=self.primary())
 
     def is_genuine(self, m: Signed[Operation]) -> bool:
-        """Does it come from a client?  With signatures nobody can make up what others have said."""
+        """Return whether a client signed the request. Signatures cannot be forged."""
         return m.by not in self.replicas
 
     def remember(self, m: Signed[Operation]) -> None:
-        """The timer runs while there are requests to execute."""
+        """Queue a new request. The view-change timer runs while any request is waiting."""
         if self.is_new(m):
             idle = not self.waiting
             self.waiting |= {named(m): m}
@@ -185,7 +190,7 @@ class Orderer(Role):
         return bool(m.body.t > last)
 
     def watch(self) -> None:
-        """Give the view time anew, if there is something to wait for."""
+        """Restart the view-change timer if a request is waiting, and cancel it otherwise."""
         if self.waiting:
             self.set_timer(Timeout(), after=self.patience * 2**self.failed)
         else:
@@ -194,7 +199,7 @@ class Orderer(Role):
     # ---- the normal case
 
     def propose(self) -> None:
-        """As the primary, number the requests that wait, as far as the log has room."""
+        """As the primary, number the waiting requests, up to the high water mark."""
         if self.changing or self.pid != self.primary():
             return
         numbered = {p.n: p.d for p in self.proposals() if p.v == self.v}
@@ -206,14 +211,14 @@ class Orderer(Role):
 
     @upon(PrePrepare)
     def pre_prepare(self, src: Pid, v: View, n: int, d: Digest, m: Order) -> None:
-        """Accept one proposal of the primary for each number."""
+        """Pre-prepare phase: accept at most one proposal per view and sequence number."""
         told = src == self.primary() and v == self.v and not self.changing
         free = self.fits(n) and all((p.v, p.n) != (v, n) for p in self.proposals())
         if told and free and d == named(m) and (m is None or self.is_genuine(m)):
             self.accept(self.original())
 
     def accept(self, proposal: Signed[PrePrepare]) -> None:
-        """The primary has said so already, and prepares nothing."""
+        """Log a proposal and send PREPARE. The primary sends none: its PRE-PREPARE is its vote."""
         v, n, d, m = proposal.body
         self.log |= {proposal}
         if m:
@@ -223,7 +228,7 @@ class Orderer(Role):
 
     @upon(Prepare)
     def prepare(self, src: Pid, v: View, n: int, d: Digest) -> None:
-        """Tell the others when you are prepared.  Only backups count."""
+        """Prepare phase: log a backup's PREPARE, and broadcast COMMIT once prepared."""
         mine = Signed(Commit(v, n, d), self.pid)
         if self.takes(src, v, n) and src != self.primary(v) and mine not in self.log:
             self.log |= {self.original()}
@@ -237,19 +242,19 @@ class Orderer(Role):
             self.execute()
 
     def takes(self, src: Pid, v: View, n: int) -> bool:
-        """Votes may overtake the NEW-VIEW that they belong to."""
+        """Return whether to log a vote. Later views count, as votes may overtake their NEW-VIEW."""
         return src in self.replicas and v >= self.v and self.fits(n)
 
     def fits(self, n: int) -> bool:
-        """The log has room for two checkpoints above the stable one."""
+        """Return whether n is between the water marks, which span two checkpoint periods."""
         return self.low() < n <= self.h + 2 * self.period
 
     def low(self) -> int:
-        """The low water mark: numbers up to it are settled."""
+        """Return the low water mark: sequence numbers up to it are settled."""
         return self.h
 
     def execute(self) -> None:
-        """Execute what is committed, without gaps."""
+        """Execute committed requests in sequence order, stopping at the first gap."""
         while ready := [p for p in self.proposals() if self.committed(p)]:
             self.executed += 1
             self.apply(ready[0].d, ready[0].m)
@@ -259,7 +264,7 @@ class Orderer(Role):
                 self.send(Checkpoint(self.executed, d), to=self.replicas)
 
     def apply(self, d: Digest, m: Order) -> None:
-        """A request that has got two numbers is executed once."""
+        """Execute a request, unless it was already executed under another sequence number."""
         result = None
         if m and self.is_new(m):
             f, value, t = m.body
@@ -271,25 +276,26 @@ class Orderer(Role):
         self.watch()
 
     def unexecuted(self) -> Map[Digest, Signed[Operation]]:
-        """The requests that still wait: a later one of the same client supersedes them, too."""
+        """Return the requests that are neither executed nor superseded by the same client."""
         return Map((d, m) for d, m in self.waiting.items() if self.is_new(m))
 
     def report(self, client: Pid, t: int, result: Value) -> None:
-        """Tell the client of an execution."""
+        """Send the result of an execution to the client."""
         self.answer(client, t, result)
 
-    # ---- what a log proves
+    # ---- certificates
 
     def quorum(self) -> int:
-        """Two sets of so many replicas share f+1, so an honest one: 2f+1, unless n > 3f+1."""
+        """Return the size at which two quorums share f+1 replicas: 2f+1, unless n > 3f+1."""
         return max(2 * self.f, (len(self.replicas) + self.f) // 2) + 1
 
     def proposals(self) -> list[PrePrepare]:
         return [s.body for s in self.log if isinstance(s.body, PrePrepare)]
 
     def prepared(self, log: Iterable[Signed]) -> dict[tuple[View, int, Digest], PrePrepare]:
-        """The proposals that a primary and 2f backups have signed.  Backups sign only the digest,
-        so the request has to match it."""
+        """Return the proposals that a primary and 2f backups have signed. Backups sign only the
+        digest, so the request must match it.
+        """
         found = {}
         for signed in log:
             match signed:
@@ -299,18 +305,18 @@ class Orderer(Role):
         return found
 
     def committed(self, p: PrePrepare) -> bool:
-        """The next request, if you and 2f others are prepared for it."""
+        """Return whether p is next in order and has COMMITs from this replica and 2f others."""
         prepared = self.signers(self.log, Commit(p.v, p.n, p.d))
         return p.n == self.executed + 1 and self.pid in prepared and len(prepared) >= self.quorum()
 
     def stable(self, log: Iterable[Signed]) -> Checkpoint:
-        """The last checkpoint that 2f+1 replicas have signed."""
+        """Return the latest checkpoint that 2f+1 replicas have signed."""
         found = {s.body for s in log if isinstance(s.body, Checkpoint)}
         proved = [c for c in found if len(self.signers(log, c)) >= self.quorum()]
         return max(proved, key=lambda c: c.n, default=Checkpoint(0, NULL))
 
     def signers(self, log: Iterable[Signed], said: Message) -> set[Pid]:
-        """Different replicas that have signed this."""
+        """Return the distinct replicas that have signed this message."""
         return {s.by for s in log if s.body == said and s.by in self.replicas}
 
     def primary(self, v: View | None = None) -> Pid:
@@ -326,7 +332,7 @@ class Orderer(Role):
             self.propose()
 
     def forget(self, proof: Iterable[Signed]) -> None:
-        """Drop the log up to a stable checkpoint.  If you have not got there, fetch the state."""
+        """Discard the log up to a stable checkpoint, and fetch the state if it is missing."""
         stable = self.stable(proof)
         if stable.n > self.h:
             self.h, self.C = stable.n, frozenset(s for s in proof if s.body == stable)
@@ -336,7 +342,9 @@ class Orderer(Role):
                 self.send(Fetch(self.h), to={*self.replicas} - {self.pid})
 
     def retransmit(self) -> None:
-        """A new view does not help if lost messages keep the next number outside the log."""
+        """Resend FETCH or CHECKPOINT. A view change cannot help if lost messages keep the next
+        sequence number outside the water marks.
+        """
         if self.executed < self.low():
             self.send(Fetch(self.low()), to={*self.replicas} - {self.pid})
         elif not self.fits(self.executed + 1):
@@ -350,7 +358,7 @@ class Orderer(Role):
 
     @upon(State)
     def catch_up(self, src: Pid, C: Stable, snapshot: Snapshot) -> None:
-        """Take over the state of another replica, if 2f+1 have signed it."""
+        """State transfer: install another replica's snapshot if 2f+1 have signed its digest."""
         self.restore(self.stable(C), C, snapshot)
 
     def restore(self, point: Checkpoint, C: Stable, snapshot: Snapshot) -> None:
@@ -366,13 +374,15 @@ class Orderer(Role):
 
     @upon(Timeout)
     def give_up(self) -> None:
-        """Move on to the next view; but if too few others have got to this one, call them again."""
+        """On a timeout, start a change to the next view. If too few replicas have reached the
+        current view, repeat its VIEW-CHANGE instead.
+        """
         here = [v for v in self.views.values() if v >= self.v]
         alone = self.changing and len(here) < self.quorum()
         self.change_view(self.v if alone else self.v + 1)
 
     def change_view(self, v: View) -> None:
-        """Take no more part in the old view, and show what you are prepared for."""
+        """Leave the old view, and broadcast a VIEW-CHANGE with the prepared requests."""
         self.failed += v > self.v
         self.v, self.changing = v, True
         self.send(self.view_change(), to=self.replicas)
@@ -380,22 +390,22 @@ class Orderer(Role):
         self.retransmit()
 
     def view_change(self) -> Message:
-        """What the next primary has to know: certificates, or claims if nothing is signed."""
+        """Build the VIEW-CHANGE message: certificates, or claims if nothing is signed."""
         raise NotImplementedError
 
     def join(self, src: Pid, v: View) -> None:
-        """Follow f+1 others that have moved on: one of them is honest."""
+        """Join a view change once f+1 replicas have started one: at least one of them is honest."""
         self.views |= {src: v}
         ahead = sorted(v for v in self.views.values() if v > self.v)
         if len(ahead) > self.f:
             self.change_view(ahead[0])
 
     def is_due(self, src: Pid, v: View) -> bool:
-        """May this replica begin this view now?"""
+        """Return whether `src` is the primary of view v, and that view has not started here."""
         return src == self.primary(v) and self.is_ahead(v)
 
     def is_ahead(self, v: View) -> bool:
-        """Has this view not begun here yet?"""
+        """Return whether view v has not yet started at this replica."""
         return v > self.v or (v == self.v and self.changing)
 
     def enter(self, v: View, proposals: Iterable[Signed[PrePrepare]]) -> None:
@@ -406,7 +416,7 @@ class Orderer(Role):
         self.propose()
 
     def __pane__(self) -> Pane:
-        """The quorums are those of the next request to execute, or else of the last one."""
+        """Show the quorums for the next request to execute, or else for the last one."""
         current = latest(p for p in self.proposals() if p.v == self.v)
         unexecuted = [n for n in current if n > self.executed]
         p = current.get(min(unexecuted, default=self.executed))
@@ -434,16 +444,16 @@ class Orderer(Role):
 
 
 class Replica(Orderer):
-    """Changes views with signed certificates, which everybody can check."""
+    """A replica whose view change uses signed certificates, which any replica can verify."""
 
-    changes: Map[Pid, Signed[ViewChange]] = Map()  # for views that it is to begin
+    changes: Map[Pid, Signed[ViewChange]] = Map()  # for views in which it will be the primary
 
     def change_view(self, v: View) -> None:
         self.leave_for(v)
         super().change_view(v)
 
     def leave_for(self, v: View) -> None:
-        """Of the old views only the certificates matter."""
+        """Discard all log entries of views before v, except certificates and checkpoints."""
         current = (s for s in self.log if isinstance(s.body, Checkpoint) or s.body.v >= v)
         self.log = self.certificates().union(current)
 
@@ -451,14 +461,14 @@ class Replica(Orderer):
         return ViewChange(self.v, self.C, self.certificates())
 
     def certificates(self) -> Prepared:
-        """For each number, what proves the request of the highest view."""
+        """Return the prepared certificate with the highest view for each sequence number."""
         last = latest(self.prepared(self.log).values())
         votes = {Prepare(p.v, p.n, p.d) for p in last.values()}
         return frozenset(s for s in self.log if s.body in votes or s.body in last.values())
 
     @upon(ViewChange)
     def hear_change(self, src: Pid, v: View, C: Stable, P: Prepared) -> None:
-        """With 2f+1 of them the new primary begins, and the others give it time from now on."""
+        """Collect VIEW-CHANGEs. After 2f+1, restart the timer; the new primary sends NEW-VIEW."""
         if src in self.replicas and v > self.views.get(src, 0) and self.is_ahead(v):
             if self.pid == self.primary(v):
                 self.changes |= {src: self.original()}
@@ -474,8 +484,9 @@ class Replica(Orderer):
         self.send(NewView(self.v, V, O), to=self.replicas)
 
     def left_open(self, v: View, V: Changes) -> list[PrePrepare]:
-        """What to propose again in view v: for each number above the last stable checkpoint the
-        request that may have been executed, or the null request if there is none."""
+        """Return the proposals to reissue in view v. Each number above the last stable checkpoint
+        gets the request that may have been executed, or the null request if there is none.
+        """
         low = max(self.stable(s.body.C).n for s in V)
         last = latest(p for s in V for p in self.prepared(s.body.P).values() if p.n > low)
         numbers = range(low + 1, max(last, default=low) + 1)
@@ -484,7 +495,7 @@ class Replica(Orderer):
 
     @upon(NewView)
     def new_view(self, src: Pid, v: View, V: Changes, O: Proposals) -> None:
-        """Follow the new primary, if 2f+1 replicas want it, and it proposes what it has to."""
+        """Enter the new view if 2f+1 VIEW-CHANGEs justify it and the reissued proposals."""
         if self.is_due(src, v) and self.justified(src, v, V, O):
             for change in V:
                 self.forget(change.body.C)
@@ -500,12 +511,12 @@ class Replica(Orderer):
 
 
 def latest(proposals: Iterable[PrePrepare]) -> dict[int, PrePrepare]:
-    """For each number the proposal of the highest view."""
+    """Return the proposal with the highest view for each sequence number."""
     return {p.n: p for p in sorted(proposals, key=lambda p: p.v)}
 
 
 def named(m: Order) -> Digest:
-    """The digest of a request; in this model one that people can read."""
+    """Return the digest of a request, which in this model is human-readable."""
     if m is None:
         return NULL
     f, value, t = m.body
@@ -522,7 +533,7 @@ def _unambiguous(value: Value) -> str:
 
 
 def digest_label(d: Digest) -> str:
-    """The label of the request that a digest stands for: "write A by c1"."""
+    """Return a label such as "write A by c1" for the request that a digest stands for."""
     if d.count(".") < 2:
         return d
     call, client, t = d.rsplit(".", 2)
@@ -560,9 +571,10 @@ def setup(
     patience: Instant = Instant(10),
     versions: int = 0,
 ) -> Nodes:
-    """Clients c1.. of an object, and replicas r0.. that are prepared for f liars: 3f+1 of them, if
-    n does not say otherwise.  They run so many versions of the program, A, B, ..; each its own, if
-    there are 0."""
+    """Clients c1.. of an object, and replicas r0.. that tolerate f Byzantine faults: n of them, or
+    3f+1 by default. They run `versions` versions of the program: A, B, ... With versions=0, each
+    replica runs its own.
+    """
     if patience < 0:
         raise ValueError("patience must not be negative")
     if f < 1 or clients < 1 or period < 1 or min(n, versions) < 0:
@@ -590,13 +602,13 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
-    """Each client writes a value of its own: A, B, ..."""
+    """Each client writes a different value: A, B, ..."""
     clients = [node.pid for node in nodes if isinstance(node, Client)]
     return [(pid, Call("write", value)) for pid, value in zip(clients, "ABCDEFGH", strict=False)]
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """Lies in views 0 and 1, and in between a VIEW-CHANGE that hides all certificates."""
+    """Return the forgeries for views 0 and 1, and a VIEW-CHANGE that hides all certificates."""
     replicas = [node.pid for node in nodes if isinstance(node, Orderer)]
     empty = ViewChange(1, frozenset(), frozenset())
     hiding = ((src, dst, empty) for src, dst in permutations(replicas, 2))
@@ -604,8 +616,9 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 
 def lies_in(v: View, nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a replica may tell another one in view v about the number 1: any request that a client
-    asks for, in every phase; and a false result."""
+    """Return what a Byzantine replica may send in view v for sequence number 1: any client request
+    in any phase, and a false result.
+    """
     replicas = [node.pid for node in nodes if isinstance(node, Orderer)]
     clients = [node.pid for node in nodes if isinstance(node, Client)]
     orders = [Signed(Operation(c.f, c.value, 1), client) for client, c in workload(nodes)]
@@ -628,7 +641,7 @@ def honest(system: System, role: type[Role]) -> set[Pid]:
     return {node.pid for node in system.correct(role)}
 
 
-@always("BF.S1", sees=[commits])
+@always("BF.S1", sees=[commits], label="Unique prepared certificate")
 def one_certificate(system: System) -> Verdict:
     """No two correct replicas are prepared for different requests with the same view and number."""
     loyal = honest(system, Orderer)
@@ -636,7 +649,7 @@ def one_certificate(system: System) -> Verdict:
     return at_most_one_per("view and number", "is prepared for", prepared)
 
 
-@always("BF.S2", sees=[executions])
+@always("BF.S2", sees=[executions], label="Total order")
 def one_order(system: System) -> Verdict:
     """No two correct replicas execute different requests with the same number, in any view."""
     loyal = honest(system, Orderer)
@@ -644,34 +657,34 @@ def one_order(system: System) -> Verdict:
     return at_most_one_per("number", "executes", done)
 
 
-@always(sees=[executions])
+@always(sees=[executions], label="At-most-once execution")
 def exactly_once(system: System) -> Verdict:
     """No correct replica executes a request twice."""
     done = [(r, e.d) for r, e in system.seen(executions) if r in honest(system, Orderer)]
     return len(done) == len(set(done))
 
 
-@always("BF.S3", sees=services.linearizable.sees)
+@always("BF.S3", sees=services.linearizable.sees, label="Linearizability")
 def linearizable(system: System) -> Verdict:
-    """If all clients are correct, the object behaves as if there were one copy of it."""
+    """If all clients are correct, the replicated object behaves like a single copy."""
     liars = len(system.all(Client)) - len(system.correct(Client))
     return liars > 0 or services.linearizable(system)
 
 
-@always("BF.S4", sees=[executions, results])
+@always("BF.S4", sees=[executions, results], label="Correct results")
 def true_results(system: System) -> Verdict:
-    """A correct client gets no result that no correct replica has computed."""
+    """A correct client accepts only results that a correct replica has computed."""
     loyal = honest(system, Orderer)
     computed = [e.result for r, e in system.seen(executions) if r in loyal]
     for client, returned in sorted(system.seen(results), key=repr):
         if client in honest(system, Client) and returned.result not in computed:
-            return Clash(f"{client} believes {returned.result}, which no correct replica computed")
+            return Clash(f"{client} accepts {returned.result}, which no correct replica computed")
     return True
 
 
-@always("BF.S5", sees=[checkpoints, stable_at])
+@always("BF.S5", sees=[checkpoints, stable_at], label="Stable checkpoints are available")
 def state_survives(system: System) -> Verdict:
-    """If a correct replica takes a checkpoint for stable, f+1 correct ones have that state."""
+    """If a correct replica treats a checkpoint as stable, f+1 correct replicas have that state."""
     loyal = honest(system, Orderer)
     have = Counter(c for r, c in {*system.seen(checkpoints)} if r in loyal)
     needed = system.all(Orderer)[0].f + 1
@@ -681,16 +694,17 @@ def state_survives(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Liveness")
 def answered(system: System) -> Verdict:
-    """No correct client waits for an answer."""
+    """Every correct client has received the answer to its request."""
     return all(c.asked is None for c in system.up(Client) if c in system.correct(Client))
 
 
 @picture(sees=[executions])
 def order(system: System) -> Table:
-    """What each replica has got for each number, as ? proposed, prepared, ✓ executed, or ✗
-    executed differently elsewhere."""
+    """Each replica's request per sequence number: ? proposed, prepared, ✓ executed, or ✗ executed
+    differently elsewhere.
+    """
     done = {(r, e.n): e.d for r, e in sorted(system.seen(executions), key=repr)}
     cells: dict[tuple[Pid, str], Any] = {}
     for replica in system.all(Orderer):

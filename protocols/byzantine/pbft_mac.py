@@ -1,26 +1,26 @@
-"""PBFT without signatures: authentication codes are cheap, but they convince nobody else.
+"""PBFT with MACs: Byzantine fault tolerance without digital signatures.
 
-A code is made with the key that two nodes share.  So a replica knows who told it something, but has
-nothing to show to others.  The normal case of PBFT gets along with that.  A view change does not:
-there are no certificates, and the new primary has to find out what was prepared from what several
-replicas claim.
+A message authentication code (MAC) is computed with a key that two nodes share. It is cheap, and
+tells the receiver who sent a message, but proves nothing to a third party. That is enough for
+PBFT's normal case, but not for its view change: without certificates, the new primary must infer
+what was prepared from the claims of several replicas.
 
-Promise  As PBFT with signatures.
-Model    As there, but messages carry authentication codes (`mac`).  A request has a code for each
-         replica, and whoever forwards it can check its own only.
-Changes  VIEW-CHANGE claims for which requests a replica was prepared (P), and which proposals it
-         accepted (Q), each with the last view.  Everybody tells everybody what VIEW-CHANGEs it got
-         (VIEW-CHANGE-ACK), so that a liar can't claim different things to different replicas.
-Choice   From 2f+1 VIEW-CHANGEs the primary takes for a number the request that one replica was
-         prepared for, if 2f+1 were prepared for nothing else in a later view, and f+1 accepted it.
-         It takes the null request if 2f+1 were prepared for none.  Else it waits for more.  The
-         view begins at a checkpoint that f+1 replicas have, and the others FETCH it.
-Why      If a request was executed, f+1 honest replicas were prepared for it, and any 2f+1 replicas
-         include one of these.  So 2f+1 never speak for the null request, nor for one of an earlier
-         view.  What f+1 replicas accepted in a later view, an honest one accepted: no liar has made
-         it up.
-Cost     As PBFT in the normal case.  A view change takes n(n-1) VIEW-CHANGEs, n(n-1)^2 ACKs and n-1
-         NEW-VIEWs.  ACKs go to everybody here, in the paper only to the new primary.
+Promise  As in PBFT with signatures.
+Model    As in PBFT, but messages carry MACs (`mac`). A request carries an authenticator with one
+         MAC per replica, and a replica that forwards it can verify only its own.
+Changes  A VIEW-CHANGE claims which requests the replica prepared (P) and which proposals it
+         accepted (Q), each with the latest view. Every replica broadcasts the VIEW-CHANGEs it
+         receives (VIEW-CHANGE-ACK), so that a Byzantine replica cannot equivocate.
+Choice   Given 2f+1 VIEW-CHANGEs, the primary selects for each number a request that some replica
+         prepared, provided that 2f+1 prepared nothing else in a later view and f+1 accepted it. It
+         selects the null request if 2f+1 prepared none. Otherwise it waits for more. The view
+         starts at a checkpoint that f+1 replicas have, and the others FETCH it.
+Why      If a request was executed, f+1 honest replicas prepared it, and any 2f+1 replicas include
+         one of them. So 2f+1 never support the null request or a request from an earlier view. If
+         f+1 replicas accepted a request in a later view, an honest one did, so it was not
+         fabricated.
+Cost     As in PBFT in the normal case. A view change takes n(n-1) VIEW-CHANGEs, n(n-1)^2 ACKs and
+         n-1 NEW-VIEWs. Here ACKs go to all replicas; in the paper, only to the new primary.
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance and Proactive Recovery" (2002).
 """
 
@@ -49,29 +49,30 @@ class NewView(Message, label="NEW-VIEW"):
 
 
 class Client(pbft.Client):
-    """Its requests have a code for each replica."""
+    """A client whose requests carry an authenticator: one MAC per replica."""
 
     def seal(self, operation: Operation) -> Signed[Operation]:
         return self.tag(operation, to=self.replicas)
 
 
 class Replica(Orderer):
-    """Changes views with what several replicas claim."""
+    """A replica whose view change relies on matching claims instead of certificates."""
 
-    heard: Map[tuple[Pid, Pid], ViewChange] = Map()  # (from whom, whose): the last VIEW-CHANGE
-    offer: NewView | None = None  # what a new primary proposes, until others confirm it
+    heard: Map[tuple[Pid, Pid], ViewChange] = Map()  # the last VIEW-CHANGE by (reporter, author)
+    offer: NewView | None = None  # a NEW-VIEW that is waiting for confirmation
     base: Checkpoint = Checkpoint(0, NULL)  # where its view began; it need not be stable yet
 
     def low(self) -> int:
         return max(self.h, self.base.n)
 
     def is_genuine(self, m: Signed[Operation]) -> bool:
-        """Believe only codes: anybody can write a name under a request."""
+        """Return whether the request has a client's MAC. A name alone proves nothing."""
         return isinstance(m, Tagged) and super().is_genuine(m)
 
     def view_change(self) -> Message:
-        """Your checkpoints, the stable one first; for which requests you were last prepared, and
-        which proposals you accepted."""
+        """Build a VIEW-CHANGE with this replica's checkpoints (C), its latest prepared requests (P)
+        and the proposals it accepted (Q).
+        """
         later = {(n, digest(s)) for n, s in self.snapshots.items() if n > self.h}
         prepared = latest(self.prepared(self.log).values()).values()
         accepted = {(p.n, p.d): p.v for p in sorted(self.proposals(), key=lambda p: p.v)}
@@ -91,7 +92,7 @@ class Replica(Orderer):
         P: frozenset[Claim],
         Q: frozenset[Claim],
     ) -> None:
-        """Tell everybody what you have got.  From 2f+1 on the new primary has time to begin."""
+        """Acknowledge a VIEW-CHANGE to all replicas. After 2f+1 of them, restart the timer."""
         if src in self.replicas and C and v > self.views.get(src, 0):
             change = ViewChange(v, C, P, Q)
             self.heard |= {(src, src): change}
@@ -112,12 +113,13 @@ class Replica(Orderer):
                 self.follow(self.offer)
 
     def witnesses(self, of: Pid, change: ViewChange) -> int:
-        """How many replicas say that this is its VIEW-CHANGE, itself included."""
+        """Return how many replicas, including its author, have confirmed this VIEW-CHANGE."""
         return sum(c == change for (_, whose), c in self.heard.items() if whose == of)
 
     def begin_view(self) -> None:
-        """Wait until enough replicas are known to have claimed enough, and you know the requests
-        that follow from that."""
+        """Send NEW-VIEW once enough confirmed VIEW-CHANGEs determine every open number, and the
+        selected requests are available.
+        """
         direct = {of: c for (src, of), c in self.heard.items() if src == of and c.v == self.v}
         sure = {of: c for of, c in direct.items() if self.witnesses(of, c) >= self.quorum()}
         chosen = self.choice(sure.values()) if len(sure) >= self.quorum() else None
@@ -127,7 +129,7 @@ class Replica(Orderer):
             self.send(NewView(self.v, Map(sure), O), to=self.replicas)
 
     def choice(self, changes: Collection[ViewChange]) -> dict[int, Digest] | None:
-        """The request for each number that is still open; None: wait for more VIEW-CHANGEs."""
+        """Select the request for each open number, or return None to wait for more VIEW-CHANGEs."""
         base = self.shared_checkpoint(changes)
         if base is None:
             return None
@@ -150,11 +152,11 @@ class Replica(Orderer):
         return chosen
 
     def backed(self, replicas: int) -> bool:
-        """Has an honest replica accepted the proposal, if so many say that they have?"""
+        """Return whether this many claims prove that an honest replica accepted the proposal."""
         return replicas > self.f
 
     def shared_checkpoint(self, changes: Collection[ViewChange]) -> Checkpoint | None:
-        """The last checkpoint that f+1 replicas have, and that 2f+1 are not beyond."""
+        """Return the latest checkpoint that f+1 replicas have and that 2f+1 have not passed."""
         points = {point for c in changes for point in c.C}
         shared = [p for p in points if sum(p in c.C for c in changes) > self.f]
         within = [p for p in shared if sum(min(c.C)[0] <= p[0] for c in changes) >= self.quorum()]
@@ -164,7 +166,7 @@ class Replica(Orderer):
     def new_view(
         self, src: Pid, v: View, V: Map[Pid, ViewChange], O: tuple[PrePrepare, ...]
     ) -> None:
-        """Follow the new primary, as soon as others confirm what it says of them."""
+        """Check the primary's selection, and enter the view once its VIEW-CHANGEs are confirmed."""
         wanted = all(c.v == v and c.C and of in self.replicas for of, c in V.items())
         chosen = self.choice(V.values()) if wanted else None
         right = chosen is not None and [(p.n, p.d) for p in O] == [*chosen.items()]
@@ -173,7 +175,7 @@ class Replica(Orderer):
             self.follow(NewView(v, V, O))
 
     def follow(self, offer: NewView) -> None:
-        """A VIEW-CHANGE is genuine if you got it yourself, or f+1 others did."""
+        """Enter the view if each VIEW-CHANGE was received directly or confirmed by f+1 replicas."""
         self.offer = offer
         for of, change in offer.V.items():
             if self.heard.get((of, of)) != change and self.witnesses(of, change) <= self.f:
@@ -187,14 +189,15 @@ class Replica(Orderer):
 
     @upon(Fetch)
     def fetch(self, src: Pid, n: int) -> None:
-        """The sender knows the digest, so the state needs no proof."""
+        """Send a snapshot. It needs no proof, because the requester knows its digest."""
         if snapshot := self.snapshots.get(max(n, self.h)):
             self.send(State(frozenset(), snapshot), to=src)
 
     @upon(State)
     def catch_up(self, src: Pid, C: Stable, snapshot: Snapshot) -> None:
-        """Believe only the CHECKPOINTs that you have received yourself, and the one at which your
-        view began: help to make that stable."""
+        """Install a snapshot only if it matches directly received CHECKPOINTs or the view's
+        starting checkpoint. In the second case, help to make that checkpoint stable.
+        """
         super().catch_up(src, self.C, snapshot)
         if self.executed < self.base.n and self.base.d == digest(snapshot):
             self.restore(self.base, self.C, snapshot)
@@ -215,7 +218,7 @@ def setup(
     period: int = 2,
     patience: Instant = Instant(10),
 ) -> Nodes:
-    """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
+    """Clients c1.. of an object, and 3f+1 replicas r0.. that tolerate f Byzantine faults."""
     replicas = tuple(r.pid for r in pbft.setup(f, 0, clients, object, period, patience)[clients:])
     return [
         *(Client(c, object, replicas, f, patience) for c in pids("c", clients)),
@@ -232,7 +235,7 @@ workload = pbft.workload
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """As in view 0 of PBFT, but a request has codes that are good for all replicas."""
+    """Return PBFT's forgeries for view 0, with request MACs that are valid for all replicas."""
     replicas = frozenset(node.pid for node in nodes if isinstance(node, Replica))
     return [(src, dst, coded(message, replicas)) for src, dst, message in pbft.lies_in(0, nodes)]
 

@@ -1,11 +1,11 @@
-"""Replicas that lie where nobody has to prove anything."""
+"""Byzantine strategies for PBFT with MACs, where claims cannot be proved."""
 
 from playground.protocol import Message
 from protocols.byzantine.pbft_mac import Replica, ViewChange
 
 
 class Boaster(Replica):
-    """It claims to be prepared for a request that nobody has proposed, and in a later view."""
+    """The replica claims to have prepared, in a later view, a request that was never proposed."""
 
     def view_change(self) -> Message:
         told = {p.d for p in self.proposals()}

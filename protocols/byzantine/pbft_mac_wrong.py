@@ -1,4 +1,4 @@
-"""PBFT with authentication codes gone wrong."""
+"""Known bugs of PBFT with MACs."""
 
 from playground.protocol import breaks
 from protocols.byzantine.pbft_mac import Replica
@@ -6,7 +6,7 @@ from protocols.byzantine.pbft_mac import Replica
 
 @breaks("BF.S2", search="mac_single_claim --until 2 --timers 0 --walks 20000")
 class SingleClaim(Replica):
-    """It believes a single replica that claims to be prepared, as if that could be proved."""
+    """A replica trusts a single claim of being prepared, as if it were a certificate."""
 
     def backed(self, replicas: int) -> bool:
         return True

@@ -1,24 +1,24 @@
-"""PBFT with early answers: a client waits 4 delays for a write instead of 5, and 2 for a read.
+"""PBFT with tentative execution: writes in 4 delays instead of 5, and reads in 2.
 
-Replicas answer before they know that a request is committed, and reads need no order at all.  For
-both the client has to hear the same from more replicas.
+Replicas reply before a request is committed, and read-only requests are not ordered at all. Both
+optimizations require the client to collect more matching replies.
 
-Promise  As PBFT; but a single liar can keep a client waiting, see below.
-Model    As PBFT.
-Writes   A replica that is prepared for a request, and has executed all lower numbers, tells the
-         client at once what the result will be.  It executes the request when it is committed, as
-         always.  2f+1 equal answers from one view are enough: f+1 of them are honest, so every
-         later primary hears of the request, and proposes it again.
-Reads    The client asks all replicas, and each answers from its state; but if it has told somebody
-         the result of a request that is not committed yet, it waits for that.  If there are no 2f+1
-         equal answers, since a write is under way, the client has its read ordered like a write.
-Why      2f+1 replicas have answered a write before it returned.  Any 2f+1 that answer a later read
-         include an honest one of these, and it does not answer without the write.
-Trap     So a write needs 2f+1 answers as well, and not f+1.  But a lying primary can leave out f
-         honest backups, and keep silent towards the client: then f+1 answers are all that come,
-         until a checkpoint lets the others catch up.
-Cost     2n^2-n+1 messages for a write, as PBFT, but 4 delays.  2n messages and 2 delays for a read:
-         8 for f = 1, 14 for f = 2.
+Promise  As in PBFT, except that a single Byzantine replica can keep a client waiting: see Trap.
+Model    As in PBFT.
+Writes   A replica that has prepared a request and executed all lower numbers immediately sends the
+         client a tentative result. As usual, it applies the request once it is committed. 2f+1
+         matching replies from one view are enough: f+1 of them are honest, so every later primary
+         learns of the request and proposes it again.
+Reads    The client asks all replicas, and each replies from its state. A replica that has sent a
+         tentative result first waits for that request to commit. If a concurrent write prevents
+         2f+1 matching replies, the client has its read ordered like a write.
+Why      2f+1 replicas reply to a write before it returns. Any 2f+1 that reply to a later read
+         include an honest one of them, whose reply reflects the write.
+Trap     A write therefore also needs 2f+1 replies, not f+1. But a Byzantine primary can exclude f
+         honest backups and not reply itself. The client then gets only f+1 replies, until a
+         checkpoint lets the other backups catch up.
+Cost     A write takes 2n^2-n+1 messages, as in PBFT, but 4 delays. A read takes 2 delays and 2n
+         messages: 8 for f = 1, 14 for f = 2.
 Source   Castro and Liskov, "Practical Byzantine Fault Tolerance and Proactive Recovery" (2002);
          Berger, Reiser and Bessani, "Making Reads in BFT State Machine Replication Fast,
          Linearizable, and Live" (2021) for the trap.
@@ -41,7 +41,7 @@ class Early(Message, label="TENTATIVE"): v: View; t: int; result: Value
 
 
 class Client(pbft.Client):
-    """Waits for more answers than in PBFT, but not so long."""
+    """A client that needs more matching replies than in PBFT, but receives them earlier."""
 
     replies: Map[Pid, tuple[View | None, Value]] = Map()  # with its view, if it is tentative
 
@@ -54,7 +54,7 @@ class Client(pbft.Client):
     @upon(Early)
     def hear_early(self, src: Pid, v: View, t: int, result: Value) -> None:
         view, _ = self.replies.get(src, (v, None))
-        if view is not None:  # else it has told the final result
+        if view is not None:  # otherwise its final reply has already arrived
             self.hear(src, v, t, (v, result))
 
     @upon(Reply)
@@ -62,7 +62,7 @@ class Client(pbft.Client):
         self.hear(src, v, t, (None, result))
 
     def hear(self, src: Pid, v: View, t: int, answer: tuple[View | None, Value]) -> None:
-        """Believe 2f+1 replicas that say the same, in the same view if they are not sure yet."""
+        """Accept a result after 2f+1 matching replies. Tentative ones must be from one view."""
         if self.pending is None or t != self.t or src not in self.replicas:
             return
         self.replies |= {src: answer}
@@ -82,10 +82,10 @@ class Client(pbft.Client):
 
 
 class Replica(pbft.Replica):
-    """Answers as soon as it is prepared."""
+    """A replica that sends a tentative reply as soon as it is prepared."""
 
-    told: tuple[View, int] = (0, 0)  # the view and number of its last early answer
-    reads: Map[Pid, Signed[Operation]] = Map()  # they wait until that is committed
+    told: tuple[View, int] = (0, 0)  # the view and number of its last tentative reply
+    reads: Map[Pid, Signed[Operation]] = Map()  # reads waiting for that request to commit
 
     @upon(Prepare)
     def prepare(self, src: Pid, v: View, n: int, d: Digest) -> None:
@@ -98,7 +98,7 @@ class Replica(pbft.Replica):
         self.look_ahead()
 
     def look_ahead(self) -> None:
-        """Tell what the next request will return, if you are prepared for it."""
+        """Send a tentative result for the next request, if this replica has prepared it."""
         place = (self.v, self.executed + 1)
         for p in self.prepared(self.log).values():
             if (p.v, p.n) == place > self.told and p.m and self.is_new(p.m) and not self.changing:
@@ -107,7 +107,7 @@ class Replica(pbft.Replica):
                 self.send(Early(self.v, p.m.body.t, result), to=p.m.by)
 
     def report(self, client: Pid, t: int, result: Value) -> None:
-        """Say nothing twice; but now those that read may know."""
+        """Send the final reply, unless a tentative one was already sent in this view."""
         if self.told != (self.v, self.executed):
             super().report(client, t, result)
 
@@ -125,7 +125,7 @@ class Replica(pbft.Replica):
             self.reads = Map()
 
     def is_behind(self) -> bool:
-        """Has it told a result that is not in its state yet?"""
+        """Return whether this replica has sent a tentative result that it has not yet applied."""
         return self.executed < self.told[1]
 
     def execute(self) -> None:
@@ -143,7 +143,7 @@ def setup(
     period: int = 2,
     patience: Instant = Instant(10),
 ) -> Nodes:
-    """Clients c1.. of an object, and 3f+1 replicas r0.. that are prepared for f liars."""
+    """Clients c1.. of an object, and 3f+1 replicas r0.. that tolerate f Byzantine faults."""
     same = pbft.setup(f, 0, clients, object, period, patience)
     replicas = tuple(r.pid for r in same[clients:])
     return [
@@ -153,7 +153,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """As PBFT; but that every request is answered is not promised if a replica lies."""
+    """As in PBFT, but a Byzantine replica may prevent a request from being answered."""
     return replace(pbft.model(nodes), among=Replica, gives_up=("answered",))
 
 
@@ -169,14 +169,14 @@ answers = sent(Reply)
 early_answers = sent(Early)
 
 
-@always("BF.S4", sees=[answers, early_answers, pbft.results])
+@always("BF.S4", sees=[answers, early_answers, pbft.results], label="Correct results")
 def true_results(system: System) -> Verdict:
-    """A correct client gets no result that no correct replica has told."""
+    """A correct client accepts only results that a correct replica has sent."""
     told: list[tuple[Pid, Reply | Early]] = [*system.seen(answers), *system.seen(early_answers)]
     honest = {answer.result for pid, answer in told if pid in pbft.honest(system, Replica)}
     for client, returned in sorted(system.seen(pbft.results), key=repr):
         if client in pbft.honest(system, Client) and returned.result not in honest:
-            return Clash(f"{client} believes {returned.result}, which no correct replica told it")
+            return Clash(f"{client} accepts {returned.result}, which no correct replica sent")
     return True
 
 

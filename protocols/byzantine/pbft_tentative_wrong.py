@@ -1,4 +1,4 @@
-"""PBFT with early answers gone wrong."""
+"""Known bugs of PBFT with tentative execution."""
 
 from playground.protocol import breaks
 from protocols.byzantine.pbft_tentative import Client, Replica
@@ -6,8 +6,9 @@ from protocols.byzantine.pbft_tentative import Client, Replica
 
 @breaks("BF.S3", search="pbft_two_answers --until 1 --timers 0")
 class FewAnswers(Client):
-    """It is content with f+1 equal answers, as in PBFT.  So a write may return that no other f+1
-    replicas know of, and these answer the next read."""
+    """The client accepts f+1 matching replies, as in plain PBFT. A write may then return while f+1
+    other replicas have not seen it, and those may answer the next read.
+    """
 
     def enough(self) -> int:
         return self.f + 1
@@ -15,7 +16,7 @@ class FewAnswers(Client):
 
 @breaks("BF.S3", search="pbft_stale_read --until 1 --timers 0")
 class ReadsAtOnce(Replica):
-    """It answers a read without the request whose result it has told already."""
+    """A replica answers a read without waiting for a write that it has tentatively answered."""
 
     def is_behind(self) -> bool:
         return False

@@ -1,4 +1,4 @@
-"""Replicas of PBFT that lie.  For any other lie, edit, drop and forge their messages by hand."""
+"""Byzantine strategies for PBFT. For others, edit, drop and forge messages by hand."""
 
 from playground.protocol import Map, Pid
 from playground.protocol.services import Value
@@ -6,7 +6,7 @@ from protocols.byzantine.pbft import Changes, PrePrepare, Replica, View
 
 
 class Equivocator(Replica):
-    """As the primary it gives the number 1 to several requests, and tells each backup another."""
+    """An equivocating primary: it assigns number 1 to a different request at each backup."""
 
     def propose(self) -> None:
         told = [p.d for p in self.proposals()]
@@ -19,21 +19,21 @@ class Equivocator(Replica):
 
 
 class Liar(Replica):
-    """It takes part in everything, but gives the clients a wrong result."""
+    """The replica follows the protocol, but sends clients a wrong result."""
 
     def answer(self, client: Pid, t: int, result: Value) -> None:
         super().answer(client, t, "LIE")
 
 
 class Revisionist(Replica):
-    """As the new primary it proposes nothing again, as if nobody had been prepared."""
+    """A new primary reissues no proposals, as if no request had been prepared."""
 
     def left_open(self, v: View, V: Changes) -> list[PrePrepare]:
         return []
 
 
 class Selfish(Replica):
-    """As the primary it numbers the requests of its friend c2 alone."""
+    """A censoring primary: it orders only the requests of client c2."""
 
     def propose(self) -> None:
         everybody = self.waiting

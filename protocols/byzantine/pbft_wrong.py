@@ -1,4 +1,4 @@
-"""PBFT gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of PBFT: common mistakes, each of which breaks one rule."""
 
 from playground.protocol import Pid, Signed, breaks, upon
 from playground.protocol.services import Returned, Value
@@ -8,7 +8,7 @@ from protocols.byzantine.pbft import Proposals, Replica, Reply, View
 
 @breaks("BF.S4", search="--corrupt r3 --forgeries 1")
 class FirstReply(Client):
-    """It believes the first reply that comes."""
+    """The client accepts the first reply."""
 
     @upon(Reply)
     def reply(self, src: Pid, v: View, t: int, result: Value) -> None:
@@ -19,7 +19,7 @@ class FirstReply(Client):
 
 @breaks("BF.S1", search="--set clients=2 --corrupt r0 --forgeries 2 --timers 0")
 class SmallQuorum(Replica):
-    """It is content with f+1 signatures, so that two certificates may share a liar only."""
+    """A replica uses quorums of f+1, so two certificates may share only a Byzantine replica."""
 
     def quorum(self) -> int:
         return self.f + 1
@@ -27,7 +27,7 @@ class SmallQuorum(Replica):
 
 @breaks("BF.S2", search="pbft_no_certificates --until 2")
 class NoCertificates(Replica):
-    """Its VIEW-CHANGE does not show what it is prepared for."""
+    """A replica omits its prepared certificates from VIEW-CHANGE."""
 
     def certificates(self) -> Prepared:
         return frozenset()
@@ -35,7 +35,7 @@ class NoCertificates(Replica):
 
 @breaks("BF.S2", search="--set clients=2 --timers 5 --walks 50000")
 class Hasty(Replica):
-    """It executes a request as soon as it is prepared, when perhaps nobody else is."""
+    """A replica executes a request as soon as it is prepared, although no other replica may be."""
 
     def committed(self, p: PrePrepare) -> bool:
         return p.n == self.executed + 1 and (p.v, p.n, p.d) in self.prepared(self.log)
@@ -43,7 +43,7 @@ class Hasty(Replica):
 
 @breaks("BF.S2", search="pbft_credulous --until 2 --timers 0 --walks 20000")
 class Credulous(Replica):
-    """It does not check what a new primary proposes."""
+    """A replica does not verify the proposals in a NEW-VIEW."""
 
     def justified(self, src: Pid, v: View, V: Changes, O: Proposals) -> bool:
         return True
@@ -51,7 +51,7 @@ class Credulous(Replica):
 
 @breaks("exactly_once", search="pbft_forgetful --until 1 --timers 0")
 class Forgetful(Replica):
-    """It does not remember which requests it has executed."""
+    """A replica does not record which requests it has executed."""
 
     def is_new(self, m: Signed[Operation]) -> bool:
         return True

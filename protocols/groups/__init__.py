@@ -1,4 +1,4 @@
-"""Groups: who belongs to them now, and what all members have heard.
+"""Process groups: agreement on membership views and on the messages delivered in each.
 
-First group_membership, then virtual_synchrony, which stands on it.
+Start with group_membership, then virtual_synchrony, which builds on it.
 """

@@ -1,23 +1,26 @@
-"""Group membership: all members see the same views, though they can only guess who has crashed.
+"""Group membership: an agreed sequence of views despite unreliable failure detection.
 
-Promise  All processes that install view 7 install it with the same members.  Each view has more
-         than half of the members of the one before, so there are never two groups.  If the detector
-         makes no more mistakes in the end, the last view has all members that are up, and no other.
-         A process that was suspected by mistake may find itself excluded, and can join again.  A
-         group may shrink until one crash stops it: of two members, both are needed.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  A minority of the
-         members crash, and do not come back.  The detector may be wrong.  Nobody lies.
-Why      The next view is a matter of consensus among the members of the present one.  Whoever leads
-         to it asks all new members first (PROPOSE, PACK), and one of them reports what an earlier
-         leader may have settled.  That is phase 1 of Paxos; ACCEPT and ACCEPTED are phase 2.
-Roles    p1, p2, .. are members, and the `others` may join.  The first member that does not suspect
-         those before it leads.  With agreement=coordinator it installs the view without phase 2:
-         faster, but if it crashes then, the next leader may make another view of the same number.
-Cost     5(m-1) messages and 5 delays for a view of m members after a crash, with
-         agreement=coordinator 3(m-1) and 3; and one more to each process that is excluded.  Each
-         process that joins adds n-1 requests and 1 delay, and has no say yet, which saves 2.
+Promise  All processes that install view 7 install it with the same members. Each view contains a
+         majority of the previous one (primary partition), so there is no split brain. If the
+         detector eventually stops making mistakes, the last view contains exactly the members that
+         are up. A falsely suspected process may be excluded, and can rejoin. A group may shrink
+         until one crash blocks it: a view of two needs both members.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. A minority
+         of the members may crash permanently. The failure detector may be wrong. No process is
+         Byzantine.
+Why      Each view change is a consensus among the members of the current view. The leader first
+         queries all members of the new view (PROPOSE, PACK), and one of them reports any view that
+         an earlier leader may have chosen. That is phase 1 of Paxos; ACCEPT and ACCEPTED are phase
+         2.
+Roles    p1, p2, .. are members, and the `others` may join. A member leads if it suspects all
+         members before it in the view. With agreement=coordinator, it installs the view without
+         phase 2. That is faster, but if it then crashes, the next leader may install a different
+         view with the same number.
+Cost     After a crash, a view of m members takes 5(m-1) messages and 5 delays, or 3(m-1) and 3 with
+         agreement=coordinator, plus one message to each excluded process. Each joining process adds
+         n-1 requests and 1 delay, and saves 2 messages because it has no vote yet.
 Source   Ricciardi and Birman, "Using Process Groups to Implement Failure Detection in Asynchronous
-         Environments" (1991), with the rules of Paxos for the change of leaders.
+         Environments" (1991), with the rules of Paxos for changing leaders.
 """
 
 from typing import Annotated, Any, Literal
@@ -30,8 +33,10 @@ from playground.protocol.display import Pane, as_list, describe, label_as, phras
 from playground.protocol.groups import Excluded, Installed, Join, Leave, Vid
 
 Count = Annotated[int, ranked]
-Attempt = tuple[Count, Pid]  # ordered, and no two leaders share one
-Plan = tuple[tuple[Pid, ...], Any]  # the next members, and what they have to do before
+Attempt = tuple[Count, Pid]  # totally ordered and unique to one leader
+Plan = tuple[
+    tuple[Pid, ...], Any
+]  # the next members, and what they must apply before the view starts
 Vote = tuple[Attempt, Plan]  # what a member has accepted, and in which attempt
 Agreement = Literal["majority", "coordinator"]
 
@@ -53,14 +58,14 @@ NOTHING: Plan = ((), None)
 
 
 class Member(Role):
-    """Leads to the next view, or follows."""
+    """A group member, which leads a view change or follows one."""
 
-    all: tuple[Pid, ...]  # whoever may be a member at some time
+    all: tuple[Pid, ...]  # every process that may ever be a member
     first: tuple[Pid, ...]  # the members of view 1
     agreement: Agreement
     detector: Role = layer()
     vid: Vid = 0  # 0: it was never a member
-    last: Plan = NOTHING  # how its view came about
+    last: Plan = NOTHING  # the plan that created its current view
     suspected: frozenset[Pid] = frozenset()
     joining: frozenset[Pid] = frozenset()
     leaving: frozenset[Pid] = frozenset()
@@ -109,8 +114,9 @@ class Member(Role):
         self.look()
 
     def wanted(self) -> tuple[Pid, ...]:
-        """Who should be a member: first those that are, in their order, then new ones.  Nobody
-        may leave if too few would go on."""
+        """Return the members of the next view: current ones in order, then joiners. Requests to
+        leave are deferred if too few members would remain.
+        """
         out = self.suspected | self.leaving
         if not self.enough({*self.members} - out):
             out = self.suspected
@@ -119,9 +125,10 @@ class Member(Role):
 
     @upon(Retry)
     def look(self) -> None:
-        """Lead to the next view if it is your turn, and if enough of the present one go on.  An
-        attempt that waits for a suspect is repeated even if the members stay the same, because
-        those that have answered it wait for a new view."""
+        """Start a view change if this member leads and a majority of the current view remains. An
+        attempt that waits for a suspected process is restarted even if the membership is unchanged,
+        because the members that have replied are waiting for a new view.
+        """
         up = [pid for pid in self.members if pid not in self.suspected]
         wanted = self.wanted()
         due = up[:1] == [self.pid] and wanted not in (self.members, self.target)
@@ -136,12 +143,13 @@ class Member(Role):
 
     @upon(Propose)
     def follow(self, src: Pid, vid: Vid, n: Attempt, last: Plan) -> None:
-        """Follow the newest attempt, and tell what you know.  If you have missed the last view, it
-        is in the proposal; if the leader has missed it, tell it."""
+        """Phase 1: promise the newest attempt, and report any accepted plan. Install a missed view
+        from the proposal, or send the current view to a leader that has missed it.
+        """
         if vid >= self.vid + 2 and self.pid in last[0]:
             self.install(src, vid - 1, last)
         if self.pid not in self.members:
-            self.send(Pack(vid, n, None, None), to=src)  # it has no say yet
+            self.send(Pack(vid, n, None, None), to=src)  # a joiner has no vote yet
         elif vid == self.vid:
             self.send(Install(vid, self.last), to=src)
         elif vid == self.vid + 1 and n > self.promised:
@@ -154,11 +162,11 @@ class Member(Role):
         self.target = self.target if leader == self.pid else ()
         self.send(Pack(self.vid + 1, n, self.accepted, self.held()), to=leader)
         if leader in self.suspected:
-            self.set_timer(Retry())  # if it has crashed, nobody will say so again
+            self.set_timer(Retry())  # the detector will not report this leader again
 
     @upon(Pack)
     def collect(self, src: Pid, vid: Vid, n: Attempt, accepted: Vote | None, held: Any) -> None:
-        """When all have answered: what may be settled already goes before your own plan."""
+        """Once all have replied, propose the latest accepted plan, or else this leader's own."""
         if (vid, n) != (self.vid + 1, self.promised) or n[1] != self.pid or src in self.packs:
             return
         self.packs |= {src: Pack(vid, n, accepted, held)}
@@ -180,14 +188,14 @@ class Member(Role):
 
     @upon(Refused)
     def give_up(self, src: Pid, vid: Vid, seen: Attempt) -> None:
-        """Somebody else leads, or did.  See later whether it is still your turn."""
+        """Abandon an attempt that another leader has preempted, and check again later."""
         if vid == self.vid + 1 and seen > self.promised:
             self.promised, self.target = seen, ()
             self.set_timer(Retry())
 
     @upon(Accepted)
     def succeed(self, src: Pid, vid: Vid, n: Attempt) -> None:
-        """More than half of the old members have accepted it: nothing else can be settled now."""
+        """Install the view once a majority of the old members has accepted it."""
         if (vid, n) == (self.vid + 1, self.promised) and self.accepted and src not in self.accepts:
             self.accepts |= {src}
             if self.enough(self.accepts):
@@ -196,8 +204,9 @@ class Member(Role):
 
     @upon(Install)
     def install(self, src: Pid, vid: Vid, plan: Plan) -> None:
-        """The next view; or you are not in it.  If another one has led to it, its first member
-        passes it on: the leader may have left, or crashed before it had told all."""
+        """Install the next view, or learn of being excluded. The view's first member relays it if
+        another process led the change, since that leader may have left or crashed midway.
+        """
         if vid <= self.vid or (self.pid in self.members and vid != self.vid + 1):
             return
         if self.pid in self.members or self.pid in plan[0]:
@@ -212,18 +221,18 @@ class Member(Role):
             self.look()
 
     def held(self) -> Any:
-        """What a member hands over before the view ends."""
+        """Return the data that this member hands to the leader before the view ends."""
         return None
 
     def fill(self) -> Any:
-        """What all have to do before the next view, by what they have handed over."""
+        """Return what all members must apply before the next view, given the data handed over."""
         return None
 
     def finish(self, plan: Plan) -> None:
-        """End the old view."""
+        """End the old view. Subclasses override this."""
 
     def begin(self) -> None:
-        """Begin the new one."""
+        """Start the new view. Subclasses override this."""
 
     def __pane__(self) -> Pane:
         trusted = [pid for pid in self.members if pid not in self.suspected]
@@ -247,10 +256,10 @@ class Member(Role):
 
 
 def founders(n: int, first: int | None) -> tuple[Pid, ...]:
-    """The members of view 1."""
+    """Return the members of view 1."""
     first = min(n, 3) if first is None else first
     if not 1 <= first <= n:
-        raise ValueError(f"the first members are 1 to {n} of the n = {n} processes")
+        raise ValueError(f"first must be between 1 and n = {n}")
     return pids("p", first)
 
 
@@ -276,8 +285,9 @@ def setup(
     agreement: Agreement = "majority",
     detector: Layers = Layers("detectors/scripted"),
 ) -> Nodes:
-    """Processes p1.. pn, of which the first ones are members from the beginning: 3, if there are so
-    many."""
+    """Processes p1.. pn. The first `first` of them form view 1; the default is 3, or all if there
+    are fewer.
+    """
     members = founders(n, first)
     return [Member(pid, pids("p", n), members, agreement, detector[pid]) for pid in pids("p", n)]
 
@@ -295,7 +305,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Those that are no members join."""
+    """Every process that is not a member asks to join."""
     members = [node for node in nodes if isinstance(node, Member)]
     return [(node.pid, Join()) for node in members if node.pid not in node.first]
 
@@ -310,5 +320,5 @@ views = groups.views
 
 @showpiece(("p2", Accuse("p1")))
 def two_leaders(system: System) -> Verdict:
-    """p1 is up, and p2 leads to a view without it."""
+    """p1 is up, but p2 leads a change to a view without it."""
     return any(member.target and "p1" not in member.target for member in system.up(Member))

@@ -1,4 +1,4 @@
-"""Group membership gone wrong."""
+"""Known bugs of group membership."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.groups import Installed, Vid
@@ -10,7 +10,9 @@ from protocols.groups.group_membership import Attempt, Member, Pack, Plan, Propo
     search="--set n=3 --ask 'p1 Accuse who=p2' --ask 'p1 Accuse who=p3' --timers 0",
 )
 class NoMajority(Member):
-    """A process goes on with whoever is left, so each side of a cut makes its own group."""
+    """A process installs a view without a majority, so each side of a partition forms its own group
+    (split brain).
+    """
 
     def enough(self, pids: set[Pid] | frozenset[Pid]) -> bool:
         return bool(pids)
@@ -21,7 +23,7 @@ class NoMajority(Member):
     search="--set n=3 --ask 'p1 Accuse who=p3' --ask 'p2 Accuse who=p1' --timers 0",
 )
 class ForgetsAccepted(Member):
-    """A process does not tell the next leader what it has accepted, so that one begins anew."""
+    """A process does not report its accepted plan, so the next leader may propose another view."""
 
     @upon(Propose)
     def follow(self, src: Pid, vid: Vid, n: Attempt, last: Plan) -> None:

@@ -1,23 +1,24 @@
-"""Virtual synchrony: who sees the next view has seen the same messages as all others who see it.
+"""Virtual synchrony: group multicast ordered with respect to view changes.
 
-Promise  Processes that go on from one view to the next have delivered the same messages in between,
-         so when a member crashes, those that are left agree on what it said last.  A message is
-         delivered in the view in which it was sent, or by nobody.  A process that joins gets the
-         state with its first view.  A message is delivered after all that its sender knew when it
-         was sent (causal order), also if that one crashes; others may come in any order.
+Promise  Processes that move together from one view to the next have delivered the same messages in
+         between, so the survivors of a crash agree on the crashed member's last messages. A message
+         is delivered in the view in which it was sent, or not at all. A joining process receives
+         the state with its first view (state transfer). A message is delivered after all messages
+         that its sender had delivered when sending it (causal order), even if the sender crashes.
+         Concurrent messages may be delivered in any order.
 Model    That of `group_membership`.
-Why      Before a view ends, all stop and hand over what others may lack (PACK).  The next view
-         comes with all of that (INSTALL), and each process first delivers what it lacks itself.  So
-         crashes, joins and messages seem to happen one after the other, though nobody waits for
-         anybody while a view lasts.
-Memory   A process keeps a copy of each message until it is stable, which means that all members
-         have it.  They tell each other what they have (STAB).  If the sender crashes, somebody who
-         has the message can still pass it on.
-Roles    As in `group_membership`, whose change of view this is; only what is handed over is new.
-         What is broadcast between two views has to wait for the next one.
-Cost     n-1 messages and 1 delay for each broadcast.  Now and then n(n-1) messages tell what is
-         stable.  A change of view costs as much as in `group_membership`, but its messages carry
-         what is not, and the state for each process that joins.
+Why      Before a view ends, all members flush: they stop, and hand over the messages that others
+         may lack (PACK). The next view carries all of these (INSTALL), and each process first
+         delivers those it is missing. So crashes, joins and messages appear to happen in sequence,
+         although no process waits for another within a view.
+Memory   A process keeps a copy of each message until it is stable, meaning that all members have
+         it. Members announce what they have received (STAB). If the sender crashes, any member that
+         has the message can still forward it.
+Roles    As in `group_membership`, whose view change this protocol extends with the flush. A message
+         broadcast during a view change waits for the next view.
+Cost     n-1 messages and 1 delay per broadcast, plus n(n-1) messages for each stability exchange. A
+         view change costs as much as in `group_membership`, but its messages carry the unstable
+         messages, and the state for each joining process.
 Source   Birman and Joseph, "Exploiting Virtual Synchrony in Distributed Systems" (1987).
 """
 
@@ -36,25 +37,25 @@ from protocols.groups.group_membership import NONE, Agreement, Member, Plan
 
 # fmt: off
 class MC(Message):
-    vid: Vid; sender: Pid; seq: int; m: Payload; after: Map[Pid, int]  # how many of each it knew
+    vid: Vid; sender: Pid; seq: int; m: Payload; after: Map[Pid, int]  # after: a vector clock
 class Stab(Message, label="STAB"): vid: Vid; have: Map[Pid, int]
 class Tell(Timer):                 pass
 # fmt: on
 
 
 class Process(Member):
-    """Delivers messages in the view to which they belong."""
+    """A group member that delivers each message in the view in which it was sent."""
 
     seq: int = 0  # numbers its messages in this view
-    waiting: tuple[Payload, ...] = ()  # what it has to say in the next view
+    waiting: tuple[Payload, ...] = ()  # broadcasts deferred to the next view
     have: frozenset[MC] = frozenset()  # all messages that it has delivered, and so its state
-    early: frozenset[MC] = frozenset()  # those whose view, or whose turn, is still to come
-    kept: frozenset[MC] = frozenset()  # those of this view that others may lack
+    early: frozenset[MC] = frozenset()  # held back for a later view or a missing predecessor
+    kept: frozenset[MC] = frozenset()  # unstable messages of this view
     stable: Map[tuple[Vid, Pid, Pid], int] = Map()  # how much of each sender each member has
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Tell all members, unless the view is about to end."""
+        """Multicast to all members, or defer the message if a view change is in progress."""
         if self.is_open():
             self.seq += 1
             self.send(MC(self.vid, self.pid, self.seq, m, self.counts()), to=self.members)
@@ -62,20 +63,20 @@ class Process(Member):
             self.waiting += (m,)
 
     def is_open(self) -> bool:
-        """Is it a member, and has it not handed over its messages yet?"""
+        """Return whether this process is a member and has not yet flushed its messages."""
         return bool(self.members) and self.promised == NONE
 
     @upon(MC)
     def hear(
         self, src: Pid, vid: Vid, sender: Pid, seq: int, m: Payload, after: Map[Pid, int]
     ) -> None:
-        """Deliver what belongs to this view; keep what comes early, and ignore what comes late."""
+        """Deliver a message of this view, buffer one for a later view, and drop a late one."""
         if vid > self.vid or (vid == self.vid and self.is_open()):
             self.early |= {MC(vid, sender, seq, m, after)}
             self.deliver(self.now())
 
     def now(self) -> frozenset[MC]:
-        """What has come of this view, and is not delivered yet."""
+        """Return the received messages of this view that are not yet delivered."""
         return frozenset(message for message in self.early if message.vid == self.vid)
 
     def deliver(self, messages: frozenset[MC]) -> None:
@@ -86,10 +87,10 @@ class Process(Member):
                 self.output(Delivered(message.m, message.sender))
         self.early -= self.have
 
-    # ---- when may a message be forgotten?
+    # ---- message stability
 
     def keep(self, message: MC) -> None:
-        """Others may lack it, until they say that they have it."""
+        """Keep a copy until every member has reported that it has the message."""
         self.kept |= {message}
         self.set_timer(Tell())
 
@@ -99,12 +100,12 @@ class Process(Member):
             self.send(Stab(self.vid, self.counts()), to=self.members)
 
     def counts(self) -> Map[Pid, int]:
-        """How many messages of each sender it has in this view."""
+        """Return how many messages from each sender this process has delivered in this view."""
         return Map(Counter(mc.sender for mc in sorted(self.have, key=repr) if mc.vid == self.vid))
 
     @upon(Stab)
     def forget(self, src: Pid, vid: Vid, have: Map[Pid, int]) -> None:
-        """What all members have is stable."""
+        """Record what a member has received, and discard the messages that all members have."""
         for sender, seq in have.items():
             known = self.stable.get((vid, src, sender), 0)
             self.stable |= {(vid, src, sender): max(seq, known)}
@@ -114,26 +115,25 @@ class Process(Member):
         vid, sender = message.vid, message.sender
         return all(self.stable.get((vid, p, sender), 0) >= message.seq for p in self.members)
 
-    # ---- from one view to the next
+    # ---- view change
 
     def held(self) -> frozenset[MC]:
         return self.kept | self.now()
 
     def fill(self) -> frozenset[MC]:
-        """All that anybody may lack.  New members lack everything."""
+        """Return every message that some member may lack; the whole history if a process joins."""
         lacking = frozenset().union(*(pack.held or () for pack in self.packs.values()))
         return lacking | self.have if {*self.target} - {*self.members} else lacking
 
     def finish(self, plan: Plan) -> None:
-        """Deliver what you lack.  For a new member it is the state, and no news."""
+        """Deliver the missing messages. A joiner installs them as its state, without delivery."""
         if self.members:
             self.deliver(plan[1])
         else:
             self.have = frozenset(complete(plan[1]))
 
     def begin(self) -> None:
-        """All have what was said in the old view.  Now it is time for what came early, and for what
-        had to wait."""
+        """Start the new view: deliver its buffered messages, and send deferred broadcasts."""
         self.seq, self.kept = 0, frozenset()
         self.early = frozenset(message for message in self.early if message.vid >= self.vid)
         self.stable = Map((key, seq) for key, seq in self.stable.items() if key[0] >= self.vid)
@@ -154,7 +154,7 @@ class Process(Member):
 
 
 def complete(messages: frozenset[MC]) -> list[MC]:
-    """Those that can be delivered, each after all that its sender knew."""
+    """Return the messages whose causal predecessors are all present, in causal order."""
     found, waiting = list[MC](), sorted(messages, key=lambda mc: (mc.vid, mc.sender, mc.seq))
     count = Counter[tuple[Vid, Pid]]()
     while ready := [mc for mc in waiting if is_next(mc, count)]:
@@ -179,8 +179,9 @@ def setup(
     agreement: Agreement = "majority",
     detector: Layers = Layers("detectors/scripted"),
 ) -> Nodes:
-    """Processes p1.. pn, of which the first ones are members from the beginning: 3, if there are so
-    many."""
+    """Processes p1.. pn. The first `first` of them form view 1; the default is 3, or all if there
+    are fewer.
+    """
     members = membership.founders(n, first)
     return [Process(pid, pids("p", n), members, agreement, detector[pid]) for pid in pids("p", n)]
 
@@ -190,7 +191,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Two messages, and those that are no members join."""
+    """Two messages are broadcast, and every process that is not a member asks to join."""
     asks = [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
     return [*asks, *membership.workload(nodes)]
 
@@ -208,7 +209,7 @@ validity = broadcast.validity.unless("suspicion")  # an excluded process deliver
 views = groups.views
 
 
-@always("VS.S5", needs=CRASH_STOP)
+@always("VS.S5", needs=CRASH_STOP, label="Unstable messages are kept")
 def kept_while_lacking(system: System) -> Verdict:
     """A member that has a message keeps a copy as long as another member lacks it."""
     for one, other in permutations(system.up(Process), 2):
@@ -221,5 +222,5 @@ def kept_while_lacking(system: System) -> Verdict:
 
 @showpiece(("p1", Broadcast("a")))
 def one_has_it(system: System) -> Verdict:
-    """One of the others has the message, and the other one has not."""
+    """Of the two receivers, one has delivered the message and the other has not."""
     return len({process.have for process in system.up(Process) if process.pid != "p1"}) > 1

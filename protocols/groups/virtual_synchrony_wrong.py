@@ -1,4 +1,4 @@
-"""Virtual synchrony gone wrong."""
+"""Known bugs of virtual synchrony."""
 
 from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.broadcast import Delivered, Payload
@@ -11,7 +11,7 @@ SUSPECTED = "--ask 'p1 Broadcast m=a' --ask 'p2 Accuse who=p1' --timers 0"
 
 @breaks("same_messages", search=SUSPECTED)
 class NoFlush(Process):
-    """A process goes on delivering after it has handed over what it had."""
+    """A process keeps delivering messages after it has flushed."""
 
     def is_open(self) -> bool:
         return bool(self.members)
@@ -19,7 +19,7 @@ class NoFlush(Process):
 
 @breaks("same_messages", search=SUSPECTED)
 class NoFill(Process):
-    """A process goes over to the next view without what it lacks of the old one."""
+    """A process installs the next view without delivering the old view's missing messages."""
 
     def finish(self, plan: Plan) -> None:
         pass
@@ -48,7 +48,7 @@ class TakesLateOnes(Process):
 
 @breaks("VS.S4", search="--ask 'p1 Broadcast m=a' --ask 'p1 Broadcast m=b' --timers 0")
 class IgnoresGaps(Process):
-    """A process delivers a message at once, even if one that its sender knew is missing."""
+    """A process delivers a message immediately, even if a causal predecessor is missing."""
 
     def deliver(self, messages: frozenset[MC]) -> None:
         for message in sorted(messages - self.have, key=repr):

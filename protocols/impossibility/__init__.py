@@ -1,5 +1,5 @@
-"""Impossibility: what no protocol can do, and how people live with it.
+"""Impossibility results: Two Generals and FLP, and how systems work around them.
 
-two_generals never agree by messages that may get lost, and an atm_bank has to. In a first_vote one
-last step settles all, which one crash prevents; ben_or tosses coins instead.
+two_generals cannot agree over lossy links, and atm_bank faces the same problem in practice.
+first_vote shows the critical step in the FLP proof, and ben_or circumvents FLP with randomization.
 """

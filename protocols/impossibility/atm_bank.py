@@ -1,18 +1,18 @@
-"""Cash machine: Two Generals in practice, where nobody can afford to give up.
+"""ATM and bank: Two Generals in practice, handled with retries and idempotence.
 
-Promise  The account is debited at most once for each withdrawal, and no cash comes out that is not
-         debited.  If messages come through again and again, every debit is paid out in the end.
-Why      A machine and a bank can't agree on "debited and paid" by any deadline: that is the problem
-         of the two generals.  So there is no deadline.  The machine asks until it is answered, and
-         numbers its withdrawals, so that the bank can tell a new one from an old one.
-Drawer   One moment stays uncertain.  The machine notes that it pays, and opens the drawer; if it
-         crashes in between, its notes don't tell whether the cash came out.  With drawer=once it
-         then keeps the cash, and the customer complains.  With drawer=again it pays once more, and
-         the bank complains.  Somebody has to count the notes: the bank keeps a list of debits for
-         which it has heard of no cash.
-Model    Asynchronous; links may lose, duplicate and reorder; both may crash and recover; disks keep
-         what they hold.
-Cost     3 messages for each withdrawal; cash after 2 delays.
+Promise  The account is debited at most once per withdrawal, and no cash is dispensed without a
+         debit. If retransmitted messages eventually arrive, every debit is eventually paid out.
+Why      A cash machine (ATM) and a bank cannot agree on "debited and paid" by any deadline: that is
+         the Two Generals problem. So there is no deadline. The machine retries until it gets a
+         reply, and numbers its withdrawals so that the bank can detect duplicates.
+Drawer   Logging a payment and opening the drawer are not atomic. After a crash in between, the log
+         does not show whether the cash was dispensed. With drawer=once (at most once), the machine
+         keeps the cash, and the customer loses. With drawer=again (at least once), it pays again,
+         and the bank loses. Exactly once needs manual reconciliation: the bank keeps a list of
+         debits whose payment is unconfirmed.
+Model    Asynchronous. Links may lose, duplicate and reorder messages. Both nodes may crash and
+         recover with their disks intact.
+Cost     3 messages per withdrawal; cash after 2 delays.
 Source   Gray, "Notes on Data Base Operating Systems" (1978), for the generals; Chase, "Distributed
          Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -27,7 +27,7 @@ from playground.protocol.display import Pane, as_log, as_pairs, label_as
 from playground.protocol.pictures import Cell, Mark, Table, grid, picture
 from playground.protocol.replies import answers
 
-Number = int  # of a withdrawal
+Number = int  # the id of a withdrawal
 
 
 # fmt: off
@@ -53,14 +53,14 @@ class Machine(Role):
 
     @upon(Withdraw)
     def withdraw(self, amount: int) -> None:
-        """The number is on the disk before the bank hears of it."""
+        """Log the withdrawal under a new number, then send the request to the bank."""
         self.tx += 1
         self.open |= {self.tx: amount}
         self.ask()
 
     @upon(Retry)
     def ask(self) -> None:
-        """Is the question lost, or the answer?  It does not matter: ask again."""
+        """Resend all open requests, whether it was the request or the reply that was lost."""
         if self.open:
             for tx, amount in self.open.items():
                 self.send(Debit(tx, amount), to=self.bank)
@@ -68,8 +68,9 @@ class Machine(Role):
 
     @upon(Ok)
     def pay(self, src: Pid, tx: Number) -> None:
-        """Between the note and the drawer there is always a moment.  So when it is asked to pay
-        what it has noted already, it does not say that it is done: it can't know."""
+        """Dispense the cash, log that, and send DONE. A repeated OK gets no DONE: after a crash
+        between the log write and the drawer, the machine cannot know whether it paid.
+        """
         if tx not in self.open:
             return
         cash = Cash(tx, self.open[tx])
@@ -97,11 +98,11 @@ class Bank(Role):
     balance: int = from_setup(stable)
     ledger: tuple[tuple[Number, int], ...] = stable(())  # all debits
     refused: frozenset[Number] = stable(frozenset())
-    unpaid: frozenset[Number] = stable(frozenset())  # debits of which it has not heard "done"
+    unpaid: frozenset[Number] = stable(frozenset())  # debits with no DONE yet
 
     @upon(Debit)
     def debit(self, src: Pid, tx: Number, amount: int) -> None:
-        """A number that it knows gets the same answer again."""
+        """Debit a new withdrawal. A duplicate request gets the same reply again."""
         if not self.knows(tx):
             self.book(tx, amount)
         self.send(No(tx) if tx in self.refused else Ok(tx), to=src)
@@ -136,15 +137,16 @@ label_as(Declined, "tx {tx}")
 
 
 def setup(balance: int = 1000, drawer: Literal["once", "again"] = "once") -> Nodes:
-    """The machine and the bank; what is in the account, and what the machine does if it can't know
-    whether it has paid."""
+    """The machine and the bank. `balance` is the initial balance, and `drawer` is what the machine
+    does if it cannot know whether it has paid.
+    """
     if balance < 0:
-        raise ValueError("the account can't begin below 0")
+        raise ValueError("balance must not be negative")
     return [Machine("atm", "bank", drawer), Bank("bank", balance)]
 
 
 def model(nodes: Nodes) -> Model:
-    """If it pays again in doubt, cash may come out twice."""
+    """With drawer=again, cash may be dispensed twice."""
     again = any(isinstance(node, Machine) and node.drawer == "again" for node in nodes)
     return Model(
         links=("lossy", "duplicating", "reordering"),
@@ -161,7 +163,7 @@ payments = trace(Cash)
 cash = outputs(Cash)
 
 
-@always("AB.S1")
+@always("AB.S1", label="At-most-once debit")
 def debited_once(system: System) -> Verdict:
     """No withdrawal is debited twice."""
     [bank] = system.all(Bank)
@@ -170,14 +172,14 @@ def debited_once(system: System) -> Verdict:
     return not twice or Clash(f"withdrawal {min(twice)} is debited {counts[min(twice)]} times")
 
 
-@always("AB.S2", sees=[cash])
+@always("AB.S2", sees=[cash], label="No cash without a debit")
 def no_free_cash(system: System) -> Verdict:
-    """Cash comes out only for what is debited."""
+    """Cash is dispensed only for an amount that was debited."""
     [bank] = system.all(Bank)
     debits = dict(bank.ledger)
     for tx, amount in sorted(_paid_out(system)):
         if tx not in debits:
-            return Clash(f"withdrawal {tx} is paid, and not debited")
+            return Clash(f"withdrawal {tx} was paid but not debited")
         if amount > debits[tx]:
             return Clash(f"withdrawal {tx} pays {amount} for a debit of {debits[tx]}")
     return True
@@ -188,12 +190,12 @@ def _paid_out(system: System) -> set[tuple[Number, int]]:
 
 
 def _owed(system: System) -> set[Number]:
-    """The withdrawals for which less cash came out than was debited."""
+    """Return the withdrawals for which less cash was dispensed than debited."""
     [bank], paid = system.all(Bank), dict(sorted(_paid_out(system)))
     return {tx for tx, amount in bank.ledger if tx not in paid or paid[tx] < amount}
 
 
-@always("AB.S3", sees=[payments])
+@always("AB.S3", sees=[payments], label="At-most-once payment")
 def paid_once(system: System) -> Verdict:
     """No withdrawal is paid out twice."""
     counts = Counter(event for _, event in system.told(payments))
@@ -201,27 +203,27 @@ def paid_once(system: System) -> Verdict:
     return not twice or Clash(f"{twice[0]} came out {counts[twice[0]]} times")
 
 
-@always("AB.S4", sees=[cash])
+@always("AB.S4", sees=[cash], label="Settled means paid")
 def settled_is_paid(system: System) -> Verdict:
-    """What the bank takes for settled has been paid out."""
+    """Every withdrawal that the bank considers settled has been paid out."""
     [bank] = system.all(Bank)
     unpaid = _owed(system) - bank.unpaid
-    return not unpaid or Clash(f"withdrawal {min(unpaid)} counts as settled, and is not paid")
+    return not unpaid or Clash(f"withdrawal {min(unpaid)} counts as settled but was not paid")
 
 
-@eventually(sees=[cash], lasting=False)
+@eventually(sees=[cash], lasting=False, label="Every debit is paid")
 def paid(system: System) -> Verdict:
     """The bank has debited something, all of it is paid out, and no withdrawal is open."""
     [bank] = system.all(Bank)
     return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
 
 
-paid = paid.unless("crash")  # between the note and the drawer
+paid = paid.unless("crash")  # between the log write and the drawer
 
 
 @picture(sees=[payments])
 def withdrawals(system: System) -> Table:
-    """What was debited for each withdrawal, and how much cash came out."""
+    """The amount debited and the cash dispensed for each withdrawal."""
     [bank] = system.all(Bank)
     debits, paid_out = Counter[Number](), Counter[Number]()
     for tx, amount in bank.ledger:
@@ -238,7 +240,7 @@ def withdrawals(system: System) -> Table:
 
 @showpiece(sees=[cash], crashes=1)
 def at_the_drawer(system: System) -> Verdict:
-    """The machine has noted that it pays, and crashed before the drawer opened."""
+    """The machine has logged a payment, and crashed before it opened the drawer."""
     [machine], [bank] = system.all(Machine), system.all(Bank)
     noted = {tx for tx, _ in bank.ledger} - set(machine.open)
     return bool(noted - {paid.tx for _, paid in system.seen(cash)}) and not system.up(Machine)

@@ -1,4 +1,4 @@
-"""Cash machine gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of the ATM protocol: common mistakes, each of which breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.impossibility.atm_bank import Bank, Cash, Done, Machine, Number, Withdraw
@@ -6,7 +6,7 @@ from protocols.impossibility.atm_bank import Bank, Cash, Done, Machine, Number, 
 
 @breaks("AB.S1", search="--timers 1")
 class NoTxid(Bank):
-    """It has no list of the numbers that it knows, and takes each question for a new one."""
+    """The bank does not record withdrawal numbers, so it treats every retry as a new request."""
 
     def knows(self, tx: Number) -> bool:
         return False
@@ -14,8 +14,7 @@ class NoTxid(Bank):
 
 @breaks("AB.S1", search="--duplicates 1")
 class ForgetsEarly(Bank):
-    """It forgets a withdrawal that is settled.  But a copy of the question may still be under
-    way."""
+    """The bank forgets a settled withdrawal, although a duplicate may still be in flight."""
 
     forgotten: frozenset[Number] = frozenset()
 
@@ -30,7 +29,7 @@ class ForgetsEarly(Bank):
 
 @breaks("AB.S2")
 class PaysFirst(Machine):
-    """It does not want to keep the customer waiting: the bank will surely agree."""
+    """The machine dispenses the cash before the bank has replied."""
 
     @upon(Withdraw)
     def withdraw(self, amount: int) -> None:

@@ -1,27 +1,29 @@
-"""Ben-Or: no protocol is sure to decide if messages may take any time, but coins hardly ever fail.
+"""Ben-Or: randomized asynchronous consensus, which circumvents FLP.
 
-Promise  Nobody decides differently from anybody else, and only what somebody proposed is decided,
-         however late messages are.  If all propose the same, they decide it in the first round.  It
-         is not promised that they decide at all.  With coin=random they do with probability 1: the
-         runs that never end exist, and you will never meet one.
-FLP      Fischer, Lynch and Paterson: no deterministic protocol decides in every run if messages may
-         take any time and one process may crash, even if none does.  Proof.  A state is bivalent
-         if either value can still be decided.  Some first state is bivalent, or one process alone
-         would settle the outcome with its proposal, and it may be down.  And whatever message is
-         due next, the others can be ordered so that the state is still bivalent when it has
-         arrived.  So an adversary that only delays can keep everything open for ever.  The command
-         `run bivalent 100` is this adversary.  It has no hold on coins; but with coin=other there
-         is no chance left, as each process that knows no better takes the other value.
-Model    Asynchronous; messages are late, but none is lost.  Of n > 2f processes f crash, for good.
-Round    Step 1: tell all your value, and wait for n-f reports.  Step 2: if more than n/2 reported
-         the same value, propose it to all, else propose nothing; and wait for n-f proposals.  If
-         f+1 propose a value, decide it; if one does, go on with it; if none does, toss a coin.
-Why      Two values can't both be reported by more than half, so all proposals of a round are the
-         same value.  If f+1 propose it, everybody hears of one of them, and goes on with that one:
-         all report it in the next round, and decide it then at the latest.  So who has decided
-         takes part in one more round, and may stop.
-Cost     2n(n-1) messages and 2 delays per round.  Most runs take two or three rounds; see for
-         yourself: `simulate ben_or --runs 1000 --schedule random --histogram rounds`.
+Promise  No two processes decide differently, and only a proposed value is decided, despite any
+         delays. If all processes propose the same value, they decide it in the first round.
+         Termination is not guaranteed in every run. With coin=random it has probability 1: infinite
+         runs exist, but have probability 0.
+FLP      Fischer, Lynch and Paterson: no deterministic protocol decides in every asynchronous run if
+         one process may crash, even if none does. Proof sketch: a state is bivalent if either value
+         can still be decided. Some initial state is bivalent; otherwise one process's proposal
+         would determine the outcome, and that process may be down. Whichever message is due next,
+         the other steps can be ordered so that the state is still bivalent after it arrives. So an
+         adversary that only delays messages can prevent a decision forever. The command `run
+         bivalent 100` runs this adversary. It cannot control coins, but coin=other is
+         deterministic: a process that sees no proposal takes the other value.
+Model    Asynchronous. Messages may be delayed, but are not lost. Up to f of n > 2f processes crash
+         permanently.
+Round    Step 1: broadcast the current value, and wait for n-f reports. Step 2: if more than n/2
+         reported the same value, propose it to all, and otherwise send an empty proposal; wait for
+         n-f proposals. If f+1 propose a value, decide it. If at least one does, adopt it. If none
+         does, toss a coin.
+Why      Two values cannot both be reported by a majority, so all proposals of a round carry the
+         same value. If f+1 processes propose it, every process receives at least one of those
+         proposals and adopts the value. All report it in the next round, and decide it then at the
+         latest. So a process that has decided takes part in one more round, and may then stop.
+Cost     2n(n-1) messages and 2 delays per round. Most runs take two or three rounds:
+         `simulate ben_or --runs 1000 --schedule random --histogram rounds`.
 Source   Ben-Or, "Another Advantage of Free Choice" (1983); Fischer, Lynch and Paterson,
          "Impossibility of Distributed Consensus with One Faulty Process" (1985); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
@@ -53,10 +55,10 @@ class Process(Role):
     f: int
     coin: Luck
     rounds: Round | None
-    r: Round = 0  # the round that it is in; 0 before the first
-    step: int = 1  # 1: it waits for reports, 2: for proposals, 3: for nothing any more
+    r: Round = 0  # the current round; 0 before the first
+    step: int = 1  # 1: waiting for reports, 2: waiting for proposals, 3: stopped
     value: Value = ""
-    heard: Map[tuple[Round, int, Pid], Value | None] = Map()  # in this round, or early
+    heard: Map[tuple[Round, int, Pid], Value | None] = Map()  # received for this round or later
     decision: Value | None = None
 
     @upon(Propose)
@@ -65,7 +67,7 @@ class Process(Role):
             self.begin(value)
 
     def begin(self, value: Value) -> None:
-        """Step 1 of the next round: tell all what you are for."""
+        """Step 1: start the next round and broadcast the current value."""
         self.value = value
         self.r += 1
         self.step = 1
@@ -84,7 +86,7 @@ class Process(Role):
         self.hear(r, 2, src, value)
 
     def hear(self, r: Round, step: int, src: Pid, value: Value | None) -> None:
-        """What comes early is kept, and what comes late is ignored."""
+        """Buffer a message for this or a later step, and ignore one for an earlier step."""
         if (r, step) < (self.r, self.step):
             return
         self.heard |= {(r, step, src): value}
@@ -96,21 +98,22 @@ class Process(Role):
                 self.conclude([v for v in values if v is not None])
 
     def enough(self) -> int:
-        """n-f, yourself included: the others may be down."""
+        """Return n-f, including this process: the other f may have crashed."""
         return len(self.processes) - self.f
 
     def heard_in(self, step: int) -> list[Value | None]:
         return [v for (r, s, _), v in self.heard.items() if (r, s) == (self.r, step)]
 
     def second(self, reports: list[Value | None]) -> None:
-        """Step 2: propose what more than half of all have reported, if there is such a value."""
+        """Step 2: propose the value that a majority of all processes has reported, if any."""
         often = [v for v in reports if reports.count(v) >= majority(self.processes)]
         self.step = 2
         self.send(Proposal(self.r, often[0] if often else None), to=self.processes)
 
     def conclude(self, proposals: list[Value]) -> None:
-        """The end of the round.  All its proposals are the same value; f+1 of them can't be missed
-        by anybody.  Who has decided in the round before is not needed any more."""
+        """End the round: decide on f+1 proposals, which no other process can miss entirely; adopt
+        the value on one; toss a coin on none. Stop one round after deciding.
+        """
         if self.decision is not None:
             self.step = 3
         elif not proposals:
@@ -122,7 +125,7 @@ class Process(Role):
             self.begin(proposals[0])
 
     def toss(self) -> None:
-        """Nobody knows better, so any value will do that was reported."""
+        """Pick any reported value for the next round, since no proposal constrains the choice."""
         reported = {v for v in self.heard_in(1) if v is not None}
         if self.coin == "random":
             self.choose(*map(Coin, sorted(reported)))
@@ -150,25 +153,26 @@ label_as(Proposal, "round {r} · {value}")
 
 
 def setup(n: int = 3, f: int = 1, coin: Luck = "random", rounds: int | None = None) -> Nodes:
-    """n processes p1.., of which f may crash.  coin: who knows no better tosses one (random), takes
-    the other value (other), or stays with its own (keep).  After so many `rounds` all give up,
-    which makes a search finite."""
+    """n processes p1.., of which f may crash. `coin` is what a process does if it sees no proposal:
+    toss a coin (random), take the other value (other), or keep its own (keep). All processes stop
+    after `rounds` rounds, which makes a search finite.
+    """
     if rounds is not None and rounds < 0:
         raise ValueError("rounds must not be negative")
     if not 0 <= 2 * f < n:
-        raise ValueError(f"of n = {n} processes, less than half may crash, not f = {f}")
+        raise ValueError(f"f must be at least 0 and less than half of n = {n}, not {f}")
     p = pids("p", n)
     return [Process(pid, p, f, coin, rounds) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """No message is lost, and f processes crash for good."""
+    """No message is lost, and up to f processes crash permanently."""
     [f] = {node.f for node in nodes if isinstance(node, Process)}
     return Model(links=("duplicating", "reordering"), crashes=f, recovery=False)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """The last process wants 1, all others 0."""
+    """The last process proposes 1, and all others propose 0."""
     *others, last = nodes
     return [*((node.pid, Propose("0")) for node in others), (last.pid, Propose("1"))]
 
@@ -182,22 +186,22 @@ irrevocable = consensus.irrevocable
 decided = consensus.termination(Process)
 
 
-@always(sees=[proposed])
+@always(sees=[proposed], label="One value per round")
 def one_value_per_round(system: System) -> Verdict:
-    """All that is proposed in a round is the same value."""
+    """All proposals of one round carry the same value."""
     told = ((r, pid, value) for pid, (r, value) in system.seen(proposed) if value is not None)
     return at_most_one_per("round", "proposes", told)
 
 
 @measure(sees=[decisions])
 def rounds(system: System) -> int | None:
-    """In which round the last process decided.  They all stay for one more."""
+    """The round in which the last process decided. Each process runs one more round after it."""
     told = {pid for pid, _ in system.seen(decisions)}
     return max((p.r - 1 for p in system.all(Process) if p.pid in told), default=None)
 
 
 def toss_of(process: Process, event: Event | None) -> tuple[Round, Value] | None:
-    """A coin ends the round before the one that its value begins."""
+    """Return the round and value of a coin toss. Its value has already started the next round."""
     return (process.r - 1, event.value) if isinstance(event, Coin) else None
 
 
@@ -224,6 +228,6 @@ def rounds_and_coins(system: System) -> Table:
 
 @showpiece()
 def still_open(system: System) -> Verdict:
-    """A whole round is over, nobody has crashed, and they are as divided as before."""
+    """A whole round has passed without a crash, and the processes still disagree."""
     processes = system.all(Process)
     return all(p.r == 2 for p in processes) and len({p.value for p in processes}) > 1

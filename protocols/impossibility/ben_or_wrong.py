@@ -1,4 +1,4 @@
-"""Ben-Or gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of Ben-Or: common mistakes, each of which breaks one rule."""
 
 from playground.protocol import breaks
 from playground.protocol.consensus import Decided, Value
@@ -7,8 +7,9 @@ from protocols.impossibility.ben_or import Process, Proposal
 
 @breaks("agreement", search="--set rounds=2 --set coin=other")
 class OneIsEnough(Process):
-    """It decides as soon as one process proposes a value.  Others may have heard of no proposal,
-    and go on with another value."""
+    """A process decides on a single proposal. Others may have received no proposal, and continue
+    with another value.
+    """
 
     def conclude(self, proposals: list[Value]) -> None:
         if proposals and self.decision is None:
@@ -19,8 +20,9 @@ class OneIsEnough(Process):
 
 @breaks("agreement", search="--set rounds=2")
 class TossesAnyway(Process):
-    """It takes a value for its own only if it can decide it, else it tosses its coin.  But one
-    proposal may be all that it hears of a decision."""
+    """A process adopts a value only if it can decide it, and otherwise tosses a coin. But a single
+    proposal may be its only evidence that another process has decided.
+    """
 
     def conclude(self, proposals: list[Value]) -> None:
         super().conclude(proposals if len(proposals) > self.f else [])
@@ -33,7 +35,7 @@ class TossesAnyway(Process):
     "--ask 'p3 Propose value=1' --ask 'p4 Propose value=1' --walks 20000 --depth 40",
 )
 class MostFrequent(Process):
-    """It proposes what is reported most often, though it may be less than half of all."""
+    """A process proposes the most frequently reported value, even without a majority."""
 
     def second(self, reports: list[Value | None]) -> None:
         self.step = 2
@@ -42,7 +44,7 @@ class MostFrequent(Process):
 
 @breaks("decided", search="flp_stops_at_once --until 2")
 class StopsAtOnce(Process):
-    """It stops when it has decided.  Others have not, and wait for its report."""
+    """A process stops as soon as it decides, although undecided processes need its next report."""
 
     def begin(self, value: Value) -> None:
         if self.decision is None:
@@ -53,7 +55,7 @@ class StopsAtOnce(Process):
 
 @breaks("decided", search="--crashes 1")
 class WaitsForAll(Process):
-    """It waits for everybody.  If one crashes, all others wait for ever."""
+    """A process waits for all processes, so one crash blocks the others forever."""
 
     def enough(self) -> int:
         return len(self.processes)

@@ -1,17 +1,17 @@
-"""First Vote: a protocol that comes to a last step, after which the outcome is settled.
+"""First Vote: bivalence and the critical step in the FLP proof.
 
-Promise  Nobody decides differently from anybody else, and only what somebody voted for is decided,
-         however late messages are.  If the judge is up, everybody decides.
-How      The judge decides the first vote that arrives, and tells everybody.
-Step     While different votes are under way, either can still win (the state is bivalent), and
-         whichever arrives first settles it.  Both of these steps are taken by the judge, and so it
-         must be: steps of two different processes can change places without a trace, so their order
-         can't settle anything.
-FLP      So whoever takes the critical step can take its secret along.  If the judge crashes there,
-         the others can't know which vote came first, and wait for ever.  A protocol that survives
-         any one crash must have no such step; but then there is always a way to go on undecided.
-         Fischer, Lynch and Paterson made a proof of this; Ben-Or's protocol shows the other half.
-Model    Asynchronous; messages are late, but none is lost.  One process may crash, for good.
+Promise  No two processes decide differently, and only a value that received a vote is decided,
+         despite any delays. If the judge stays up, every process decides.
+How      The judge decides the first vote that arrives, and broadcasts the result.
+Step     While different votes are in flight, either can still win: the state is bivalent. The first
+         to arrive determines the outcome. Both possible steps belong to the judge, and necessarily
+         so: steps of different processes commute, so their order cannot determine anything.
+FLP      The process that takes the critical step may crash before it reveals the outcome. If the
+         judge does, the others cannot know which vote came first, and block forever. A protocol
+         that tolerates any one crash can have no such step, but then it always has a way to remain
+         undecided. This is the core of Fischer, Lynch and Paterson's proof; Ben-Or's protocol shows
+         the other half.
+Model    Asynchronous. Messages may be delayed, but are not lost. One process may crash permanently.
 Cost     2n messages and 2 delays for n voters.
 Source   Fischer, Lynch and Paterson, "Impossibility of Distributed Consensus with One Faulty
          Process" (1985), Lemma 3; Chase, "Distributed Systems, Failures, and Consensus" (lecture,
@@ -53,7 +53,7 @@ class Judge(Role):
 
     @upon(Vote)
     def judge(self, src: Pid, value: Value) -> None:
-        """The critical step."""
+        """Decide the first vote that arrives, and broadcast it. This is the critical step."""
         if self.decision is None:
             self.decision = value
             self.output(Decided(value))
@@ -63,7 +63,7 @@ class Judge(Role):
 def setup(voters: int = 2) -> Nodes:
     """The judge, and the voters q1.."""
     if voters < 1:
-        raise ValueError("somebody has to vote")
+        raise ValueError("voters must be at least 1")
     q = pids("q", voters)
     return [Judge("judge", q), *(Voter(pid, "judge") for pid in q)]
 
@@ -86,6 +86,6 @@ decided = consensus.termination(Judge, Voter).unless("crash")
 
 @showpiece(sees=[consensus.decisions], crashes=1)
 def taken_along(system: System) -> Verdict:
-    """The judge has decided, and crashed before anybody heard of it."""
+    """The judge has decided, and crashed before any voter received the result."""
     told = {pid for pid, _ in system.seen(consensus.decisions)}
     return told == {"judge"} and not system.up(Judge)

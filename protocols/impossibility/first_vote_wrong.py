@@ -1,4 +1,4 @@
-"""First Vote gone wrong."""
+"""Known bugs of First Vote."""
 
 from playground.protocol import Timer, breaks, upon
 from playground.protocol.consensus import Propose, Value
@@ -11,8 +11,9 @@ class Impatient(Timer):
 
 @breaks("agreement", search="--timers 1")
 class Takeover(Voter):
-    """It takes a silent judge for a dead one, and decides for its own vote.  But the judge may only
-    be slow."""
+    """On a timeout, a voter presumes that the judge has crashed and decides its own vote. But the
+    judge may only be slow.
+    """
 
     @upon(Propose)
     def vote(self, value: Value) -> None:

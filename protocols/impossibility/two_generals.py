@@ -1,26 +1,24 @@
-"""Two Generals: no number of messengers can make sure that two armies attack together.
+"""Two Generals: coordinated attack is impossible over lossy links.
 
-General A has a plan, and wins only if B attacks as well.  Messengers may be captured, so B confirms
-the plan, A confirms the confirmation, ..., K messages in all; then the deadline comes, and each
-general attacks or stays, by what it has got.
+General A has a plan, and wins only if B also attacks. Messengers may be captured, so B acknowledges
+the plan, A acknowledges the acknowledgment, and so on, for K messages in all. At the deadline, each
+general attacks or stays, based on the messages it has received.
 
-Promise  None that can be kept.  What is wanted is agreement (both attack, or neither does),
-         validity (without a plan nobody attacks) and non-triviality (if no messenger is captured,
-         both attack).  Try to get all three with other values of K, tA and tB: whatever you choose,
-         one of the three breaks.
-Why      Let R_j be the run in which the first j messages arrive and the others are lost.  The
-         general who sends message j+1 can't tell R_j from R_j+1, so it decides alike in both; and
-         so does the other one, if the two always agree.  Step by step it follows that R_0 ends like
-         R_K, in which both attack.  But in R_0 general B has heard nothing, just as if there were
-         no plan.
-Rule     A general attacks iff the highest message that it got is at least its threshold.  The
-         natural thresholds ask for all that a general can get: the receiver of the last message
-         waits for that one, and its sender for the one before.  With tB = 0 general B attacks
-         unasked.
+Promise  None that can be kept. The goals are agreement (both attack, or neither does), validity
+         (without a plan, neither attacks) and non-triviality (if no messenger is captured, both
+         attack). Try other values of K, tA and tB: every choice violates one of the three.
+Why      Let R_j be the run in which the first j messages arrive and the rest are lost. R_j and
+         R_j+1 are indistinguishable to the sender of message j+1, so it decides the same in both.
+         By agreement, so does the other general. By induction, R_0 ends like R_K, in which both
+         attack. But in R_0 general B has received nothing, exactly as if there were no plan.
+Rule     A general attacks if and only if the highest message it has received reaches its threshold.
+         The natural thresholds require every message that a general can receive: the receiver of
+         the last message waits for that one, and its sender for the one before. With tB = 0, B
+         attacks unconditionally.
 Cost     K messages and K delays, if nothing is lost.
-Model    Two processes that never fail, and links that lose messages.  The deadline comes when you
-         fire its timer: a message that arrives later is as good as lost.
-Source   Akkoyunlu, Ekanadham, Huber (SOSP 1975); Gray (1978) gave it the name; Chase, "Distributed
+Model    Two processes that never fail, and lossy links. The deadline comes when you fire its timer.
+         A message that arrives after it counts as lost.
+Source   Akkoyunlu, Ekanadham, Huber (SOSP 1975); Gray (1978) named the problem; Chase, "Distributed
          Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
@@ -57,8 +55,7 @@ class General(Role):
 
     @upon(M)
     def confirm(self, src: Pid, k: int, plan: Plan) -> None:
-        """Whoever gets message k sends message k+1, up to K.  After the deadline it is too late
-        for anything."""
+        """Acknowledge message k with message k+1, up to K. Ignore messages after the deadline."""
         if k <= self.got or self.decision is not None:
             return
         self.got = k
@@ -66,13 +63,13 @@ class General(Role):
             self.tell(k + 1, plan)
 
     def tell(self, k: int, plan: Plan) -> None:
-        """The last message may be sent with several messengers at once."""
+        """Send message k. The last message is sent `copies` times."""
         for _ in range(self.copies if k == self.K else 1):
             self.send(M(k, plan), to=self.peer)
 
     @upon(Deadline)
     def decide(self) -> None:
-        """Now or never."""
+        """At the deadline, attack if the threshold was reached, and otherwise stay."""
         self.decision = "attack" if self.dares() else "stay"
         self.output(Decided(self.decision))
 
@@ -90,7 +87,7 @@ class Planner(General):
 
     @upon(Start)
     def propose(self, plan: Plan) -> None:
-        """The first message of the chain."""
+        """Send the plan as the first message of the chain."""
         if self.plan is not None or self.decision is not None:
             return
         self.plan = plan
@@ -107,8 +104,9 @@ label_as(M, "#{k} · {plan}")
 
 
 def setup(K: int = 3, tA: int | None = None, tB: int | None = None, copies: int = 1) -> Nodes:
-    """Generals A and B exchange K messages, the last one in so many copies.  A attacks if it got
-    message tA or a later one, B if it got tB or a later one; None is the natural threshold."""
+    """Generals A and B exchange K messages, sending the last one `copies` times. A attacks if it
+    has received message tA or later, and B if tB or later; None is the natural threshold.
+    """
     if min(tA or 0, tB or 0) < 0:
         raise ValueError("tA and tB must not be negative")
     if K < 1 or copies < 1:
@@ -132,19 +130,19 @@ plans = inputs(Start)
 decisions = outputs(Decided)
 
 
-@always(sees=[decisions], needs=["reliable links", "synchrony"])
+@always(sees=[decisions], needs=["reliable links", "synchrony"], label="Agreement")
 def agreement(system: System) -> Verdict:
     """Both generals attack, or neither does."""
     return at_most_one("decides to", ((p, d.action) for p, d in system.seen(decisions)))
 
 
-@always(sees=[decisions, plans])
+@always(sees=[decisions, plans], label="Validity")
 def validity(system: System) -> Verdict:
-    """Without a plan nobody attacks."""
+    """Without a plan, neither general attacks."""
     return bool(system.seen(plans)) or not _attackers(system)
 
 
-@always(sees=[decisions])
+@always(sees=[decisions], label="Non-triviality")
 def nontriviality(system: System) -> Verdict:
     """If all K messages arrive in time, both generals attack."""
     generals = system.all(General)
@@ -153,7 +151,7 @@ def nontriviality(system: System) -> Verdict:
     return not (in_time and over) or len(_attackers(system)) == len(generals)
 
 
-@eventually(sees=[decisions])
+@eventually(sees=[decisions], label="Termination")
 def decided(system: System) -> Verdict:
     """Both generals have decided."""
     return {pid for pid, _ in system.seen(decisions)} == {g.pid for g in system.all(General)}
@@ -161,7 +159,7 @@ def decided(system: System) -> Verdict:
 
 @picture()
 def courage(system: System) -> Table:
-    """The last message that each general got, the one that it needs, and what it decided."""
+    """The last message that each general received, the one it needs, and its decision."""
     generals = {general.pid: general for general in system.all(General)}
     cells: dict[tuple[str, Pid], object] = {}
     for pid, general in generals.items():
@@ -173,14 +171,15 @@ def courage(system: System) -> Table:
 
 @showpiece(sees=[decisions], timers=2)
 def alone(system: System) -> Verdict:
-    """One general attacks, and the other one stays: a messenger did not arrive in time."""
+    """One general attacks and the other stays, because a messenger did not arrive in time."""
     return not agreement(system)
 
 
 @showpiece(sees=[decisions], timers=2)
 def together(system: System) -> Verdict:
-    """Both attack.  But the one who sent the last message did not know that it would arrive, and
-    would have attacked anyway."""
+    """Both generals attack. But the sender of the last message did not know that it would arrive,
+    and would have attacked anyway.
+    """
     return len(_attackers(system)) == len(system.all(General))
 
 

@@ -67,5 +67,5 @@ def test_the_last_of_the_money_may_be_withdrawn() -> None:
 
 
 def test_an_account_below_0_is_refused() -> None:
-    with pytest.raises(BadInput, match="below 0"):
+    with pytest.raises(BadInput, match="must not be negative"):
         session(NAME, {"balance": -1})

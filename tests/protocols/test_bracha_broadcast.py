@@ -128,5 +128,5 @@ def test_only_the_sender_can_send_and_only_once() -> None:
 
 @pytest.mark.parametrize("sizes", [{"n": 1}, {"f": -1}])
 def test_impossible_sizes_are_refused(sizes: dict[str, int]) -> None:
-    with pytest.raises(BadInput, match="at least one other node"):
+    with pytest.raises(BadInput, match="n must be at least 2"):
         session(NAME, sizes)

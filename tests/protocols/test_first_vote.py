@@ -42,5 +42,5 @@ def test_a_crash_of_the_judge_blocks_the_others() -> None:
 
 
 def test_somebody_has_to_vote() -> None:
-    with pytest.raises(BadInput, match="has to vote"):
+    with pytest.raises(BadInput, match="must be at least 1"):
         session(NAME, {"voters": 0})

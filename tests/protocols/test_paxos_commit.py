@@ -104,7 +104,7 @@ def test_locks_are_kept_from_the_vote_to_the_decision() -> None:
     [
         ({"participants": 0}, "needs a participant"),
         ({"F": -1}, "must not be negative"),
-        ({"participants": 2, "colocated": "full"}, "can't hold 3 acceptors"),
+        ({"participants": 2, "colocated": "full"}, "cannot host 3 acceptors"),
     ],
 )
 def test_impossible_sizes_are_refused(setup: dict[str, Any], why: str) -> None:
