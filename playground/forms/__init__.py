@@ -1,1 +1,1 @@
-"""Fields to fill in, and the command that they come to."""
+"""Forms whose fields are turned into commands."""

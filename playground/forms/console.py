@@ -1,4 +1,4 @@
-"""The traitor's form: a row for each receiver, with what that one is told."""
+"""The traitor console: a form with one row per receiver, to choose what that node is sent."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ from playground.text.styled_text import Line, line
 from playground.values import naturally
 
 SHOWN = 3
-"""So many things that one node has been told, or has signed, are named, the last ones."""
+"""The number of recent messages or signatures listed per node."""
 
 LOOKED = 100
-"""So many steps back it is looked up what was sent, and what somebody has been told."""
+"""The number of past steps to scan for sent and delivered messages."""
 
 
 Said = dict[Pid, list[str]]
@@ -43,10 +43,12 @@ Said = dict[Pid, list[str]]
 
 @dataclass(frozen=True)
 class Console(Form):
-    """traitors  whose form it is
-    options   what can be done to each receiver
-    told      what the traitors have told those to whom more is under way, in messages of that kind
-    signed    what honest nodes have signed, and such a message can pass on
+    """The form that controls Byzantine nodes.
+
+    traitors  the nodes that it controls
+    options   the options for each receiver
+    told      the messages of this kind already delivered to receivers that have more in flight
+    signed    the values signed by correct nodes that a message of this kind can carry
     """
 
     traitors: tuple[Pid, ...] = ()
@@ -56,7 +58,7 @@ class Console(Form):
 
 
 def console(session: Session, values: Values, like: Envelope | None = None) -> Console:
-    """`like` is a message that is meant, where the traitor has sent several."""
+    """Build the console. `like` selects a message if the traitor has sent several."""
     world = session.world
     start = values.get("src") or ",".join(p for p in world.rules.pids if p in world.corrupt)
     src = several("src", "traitors", world.rules.pids, {"src": start}, steers=True)
@@ -75,7 +77,7 @@ def console(session: Session, values: Values, like: Envelope | None = None) -> C
     if traitors and (sort := sorts.get(kind.value)):
         found, told = _offers(session, moment.state, traitors, sort, like)
         signed = _reusable(session, traitors, sort)
-    about = " ".join((src.value, follows.value, kind.value))  # what is chosen there is about these
+    about = " ".join((src.value, follows.value, kind.value))  # the choices depend on these
     keys = {dst: f"to {dst}: {about}" for dst in found}
     rows = [replace(choice(keys[d], d, list(own), values), dial=True) for d, own in found.items()]
 
@@ -84,11 +86,11 @@ def console(session: Session, values: Values, like: Envelope | None = None) -> C
         lines = [each for option in chosen for each in option.lines]
         lines = [*moment.turned, *(moment.begun if lines else ()), *lines]
         if not lines:
-            raise Unfinished("choose what somebody is told instead")
+            raise Unfinished("choose a different message for at least one receiver")
         return "\n".join(lines)
 
     fields = (*rows, follows, *([kind] if len(sorts) > 1 else []), src)
-    title = f"the traitor {src.value} tells" if len(traitors) < 2 else "the traitors tell"
+    title = f"traitor {src.value} sends" if len(traitors) < 2 else "the traitors send"
     return Console(title, fields, spell_all, traitors, found, told, signed)
 
 
@@ -99,8 +101,11 @@ def _offers(
     kind: type[Message],
     like: Envelope | None,
 ) -> tuple[dict[Pid, Options], Said]:
-    """What can be done to each receiver, and what those have been told for whom more is under way:
-    for the others that is the name of leaving it at that."""
+    """Return the options for each receiver, and the messages already delivered to those with more
+    in flight.
+
+    For any other receiver, the last delivered message names the option that changes nothing.
+    """
     step = session.state.step
     past = [*session.past(range(max(1, step - LOOKED + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
@@ -108,14 +113,13 @@ def _offers(
     for dst in [pid for pid in hearers(session, kind) if pid not in traitors]:
         own = options(session, state, traitors, dst, kind, like)
         if NOTHING in own and own[NOTHING] == Option() and dst in told:
-            own = {f"told {told.pop(dst)[-1]}": own.pop(NOTHING), **own}
+            own = {f"sent {told.pop(dst)[-1]}": own.pop(NOTHING), **own}
         found[dst] = own | replays(session, state, dst, kind, sent)
     return found, told
 
 
 def notes(session: Session, form: Form, values: Values) -> list[Line]:
-    """What the strategy does, what receivers would make of what they are told, and what there is to
-    know for a liar."""
+    """Describe the strategy, each receiver's reaction, past messages and reusable signatures."""
     assert isinstance(form, Console)
     follows = {
         pid: strategies(session, pid).get(values.get("strategy", "")) for pid in form.traitors
@@ -127,18 +131,18 @@ def notes(session: Session, form: Form, values: Values) -> list[Line]:
         if chosen.effect:
             alike.setdefault(chosen.effect, []).append(row.name)
     lines += [line((f"{', '.join(dsts)}  ", "name"), does) for does, dsts in alike.items()]
-    for about, said in ("told so far", form.told), ("can reuse", form.signed):
+    for about, said in ("sent so far", form.told), ("can reuse", form.signed):
         each = (f"{pid}: {', '.join(what[-SHOWN:])}" for pid, what in said.items())
         lines += [line((f"{about}  ", "dim"), "   ".join(each))] if said else []
     return lines
 
 
 def described(strategy: type[Role]) -> str:
-    """What a traitor does that follows it."""
+    """Return the description of a Byzantine strategy."""
     return SILENT if strategy.__name__ == "Silent" else " ".join((strategy.__doc__ or "").split())
 
 
-SILENT = "It says nothing any more."
+SILENT = "Stops sending messages."
 
 
 def _reusable(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Said:
@@ -152,7 +156,7 @@ def _reusable(session: Session, traitors: Sequence[Pid], kind: type[Message]) ->
 
 
 def _told(past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]) -> Said:
-    """What has arrived of them."""
+    """Return the traitors' messages of this kind that each node has received."""
     heard = [e for event in past if event.action == "deliver" and (e := event.envelope)]
     heard = [e for e in heard if e.src in traitors and type(e.message) is kind]
     names, found = called([*dict.fromkeys(e.message for e in heard)]), Said()
@@ -164,8 +168,7 @@ def _told(past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Messag
 def _kinds(
     session: Session, state: State, traitors: Sequence[Pid], like: Envelope | None
 ) -> dict[str, type[Message]]:
-    """The kinds of messages: first what is meant, then what the traitors have just sent, and what
-    they could send."""
+    """Return the message kinds: the selected one, those just sent or forgeable, then the rest."""
     flights = (flight.envelope for flight in reversed(state.in_flight()))
     sent = [
         e

@@ -1,4 +1,4 @@
-"""Forms for what happens to nodes, links and time: crashes, timers, cuts, chance, and the past."""
+"""Forms for crashes, timers, partitions, clocks, random steps and moving through the history."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ from playground.values import naturally, text
 SIDES = "two sides"
 ONE_WAY = "one direction"
 
-RIGHT = "to the right time"
+RIGHT = "to real time"
 
 
 def fire(session: Session, values: Values) -> Form:
-    """One of the timers that are set; while a node has to choose, one of its options."""
+    """Build the form that fires a timer or, if a node must choose, picks one of its options."""
     choosing = options(session.world)
     verb, title = ("choose", "choose for a node") if choosing else ("fire", "fire a timer")
     timers = choosing or naturally(session.world.timers)
@@ -39,13 +39,13 @@ def fire(session: Session, values: Values) -> Form:
 
 
 def crash(session: Session, values: Values) -> Form:
-    """A node that is up; at once, or in the middle of a step."""
+    """Build the form that crashes a node, immediately or in the middle of a step."""
     up = [p for p in session.world.rules.pids if p not in session.world.down]
     if not up:
-        raise BadInput("all nodes are down already")
+        raise BadInput("all nodes are already down")
     pid = choice("pid", "node", up, values, steers=True)
-    step = "the step that it has just taken" if session.just_ran(pid.value) else "its next step"
-    wanted = f"blank: at once; 1: {step} is cut short after its first effect"
+    step = "its last step" if session.just_ran(pid.value) else "its next step"
+    wanted = f"blank: now; 1: after the first effect of {step}"
     after = free("after", "after", values.get("after", ""), wanted, _number_or_blank)
 
     def spell(v: Values) -> str:
@@ -69,10 +69,10 @@ def recover(session: Session, values: Values) -> Form:
 
 
 def cut(session: Session, values: Values) -> Form:
-    """Between one side and all others, or one directed link."""
+    """Build the form that partitions the network or cuts one directed link."""
     pids = session.world.rules.pids
     if len(pids) < 2:
-        raise BadInput("one node alone can't be cut off")
+        raise BadInput("a partition needs at least two nodes")
     how = choice("how", "cut", [SIDES, ONE_WAY], values, steers=True)
     if how.value == ONE_WAY:
         src = choice("src", "from", pids, values)
@@ -83,37 +83,37 @@ def cut(session: Session, values: Values) -> Form:
                 raise BadInput("a node has no link to itself")
             return f"cut {link_text(v.get('src', ''), v.get('dst', ''))}"
 
-        return Form("cut links", (how, src, dst), one_way)
+        return Form("partition the network", (how, src, dst), one_way)
     side = several("side", "one side", pids, {"side": values.get("side", values.get("pid", ""))})
 
     def two_sides(v: Values) -> str:
         here = split(v.get("side", ""))
         there = [p for p in pids if p not in here]
         if not there:
-            raise BadInput("somebody must be on the other side")
+            raise BadInput("leave at least one node on the other side")
         return f"cut {groups_text(here, there)}"
 
-    return Form("cut links", (how, side), two_sides)
+    return Form("partition the network", (how, side), two_sides)
 
 
 def advance(session: Session, values: Values) -> Form:
-    """Real time passes, by default until the next timer is due."""
+    """Build the form that advances time, by default until the next timer is due."""
     if session.world.time is None:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     by = session.world.time.next()
     field = free("by", "by", values.get("by", text(by or 1)), "10, 0.5 or 1/3", _amount)
-    return Form("let time pass", (field,), lambda v: f"advance {v.get('by', '').strip()}")
+    return Form("advance time", (field,), lambda v: f"advance {v.get('by', '').strip()}")
 
 
 def clock(session: Session, values: Values) -> Form:
-    """A clock that goes wrong, or right again."""
+    """Build the form that skews or resets a clock."""
     if session.world.time is None:
-        raise BadInput(f"there are no clocks here: timing is {session.world.rules.model.timing}")
+        raise BadInput(
+            f"this model has no clocks: its timing is {session.world.rules.model.timing}"
+        )
     pid = choice("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
     how = choice("how", "set its", ["rate", "offset", RIGHT], values, steers=True)
-    told = (
-        "1 is right, 0.5 half as fast" if how.value == "rate" else "forward by so much, or back: -2"
-    )
+    told = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"
     amount = free("by", "to", values.get("by", "0.5"), told, _amount)
 
     def spell(v: Values) -> str:
@@ -138,9 +138,9 @@ def heal(session: Session, values: Values) -> Form:
 
 
 def random(session: Session, values: Values) -> Form:
-    """Steps of chance from a seed that is shown, so that they can be had again."""
+    """Build the form for random steps. It shows the seed, so that the run can be reproduced."""
     seed = free("seed", "seed", values.get("seed", "1"), "an integer", _number)
-    steps = free("steps", "steps", values.get("steps", "20"), "how many", _number)
+    steps = free("steps", "steps", values.get("steps", "20"), "a number", _number)
     return Form(
         "random steps",
         (seed, steps),
@@ -149,7 +149,7 @@ def random(session: Session, values: Values) -> Form:
 
 
 def until(session: Session, values: Values) -> Form:
-    """Fair steps until something is so."""
+    """Build the form that runs the fair schedule until a condition holds."""
     kinds = [type(f.envelope.message).__name__ for f in session.state.in_flight()]
     first = f"no {kinds[0]} in flight" if kinds else f"{session.world.rules.pids[0]} decided"
 
@@ -163,11 +163,11 @@ def until(session: Session, values: Values) -> Form:
 def bookmark(session: Session, values: Values) -> Form:
     name = values.get("name", f"step{session.state.step}")
     field = free("name", "name", name, "a word", _word)
-    return Form("bookmark this moment", (field,), lambda v: f"bookmark {v.get('name', '').strip()}")
+    return Form("bookmark this step", (field,), lambda v: f"bookmark {v.get('name', '').strip()}")
 
 
 def goto(session: Session, values: Values) -> Form:
-    """A step of this line, or a bookmark."""
+    """Build the form that goes to a step or a bookmark."""
     history = session.history
     marks = ", ".join(history.bookmarks)
     wanted = f"a step, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
@@ -177,11 +177,11 @@ def goto(session: Session, values: Values) -> Form:
         session.moment(where.strip())
 
     field = free("where", "go to", values.get("where", "0"), wanted, check)
-    return Form("go to a moment", (field,), lambda v: f"goto {v.get('where', '').strip()}")
+    return Form("go to a step", (field,), lambda v: f"goto {v.get('where', '').strip()}")
 
 
 def changed(session: Session, values: Values) -> Form:
-    """Two moments, to be told what is different in the second."""
+    """Build the form that compares the states at two steps."""
     wanted = "a step, a bookmark, b2 or b2.7"
 
     def check(where: str) -> None:
@@ -194,12 +194,12 @@ def changed(session: Session, values: Values) -> Form:
     def spell(v: Values) -> str:
         return f"changed {v.get('since', '').strip()} {v.get('until', '').strip()}"
 
-    return Form("what is different", (since, until), spell)
+    return Form("compare two steps", (since, until), spell)
 
 
 def _amount(value: str) -> None:
     if not re.fullmatch(r"-?\d+(\.\d+)?(/[1-9]\d*)?", value.strip()):
-        raise BadInput(f"{value!r} is not a number, such as 10, 0.5 or 1/3")
+        raise BadInput(f"{value!r} is not a number; enter one such as 10, 0.5 or 1/3")
 
 
 def _number(value: str) -> None:
@@ -214,4 +214,4 @@ def _number_or_blank(value: str) -> None:
 
 def _word(value: str) -> None:
     if not re.fullmatch(r"[\w.-]+", value.strip()):
-        raise BadInput("a name is letters, digits, - and .")
+        raise BadInput("a name may contain only letters, digits, _, - and .")

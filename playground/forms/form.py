@@ -1,7 +1,7 @@
-"""Forms: fields to fill in, and the command that they come to.
+"""Forms: fields to fill in, and the command that they produce.
 
-A form is made anew from what stands in it so far, since a field may depend on another: the kind of
-a message says which fields it has.  Nothing here knows a screen.
+A form is rebuilt from its current values, because fields can depend on each other: the kind of a
+message determines its fields. This package does not depend on the screen.
 """
 
 from __future__ import annotations
@@ -23,27 +23,27 @@ from playground.values import naturally, text
 Values = Mapping[str, str]
 
 LOOKED = 200
-"""How many messages in flight are looked through for what a field was lately."""
+"""The number of messages in flight to scan for a field's recent values."""
 
 
 class Unfinished(BadInput):
-    """Nothing is wrong with what stands in a form, but it comes to no command yet."""
+    """The form's values are valid but do not yet make a command."""
 
 
 @dataclass(frozen=True)
 class FormField:
-    """One thing to fill in.
+    """One field of a form.
 
-    key      under which its value is given
-    name     what it is called on the screen
-    value    what stands there at first; several choices are separated by commas
-    wanted   what may stand there, in words
-    choices  what to choose from; () for free text
-    many     may several of them be chosen?
-    steers   do other fields depend on it?
-    dial     does what is chosen stand in front, to be read from afar?
-    check    raises BadInput if a value makes no sense
-    recent   what such a thing was lately, the newest first
+    key      the key of its value
+    name     its name on the screen
+    value    its initial value; multiple choices are separated by commas
+    wanted   a hint that describes valid values
+    choices  the values to choose from; () for free text
+    many     whether several choices may be selected
+    steers   whether other fields depend on it
+    dial     whether the selected choice is shown first, for reading at a distance
+    check    raises BadInput for an invalid value
+    recent   recent values, newest first
     """
 
     key: str
@@ -60,18 +60,18 @@ class FormField:
 
 @dataclass(frozen=True)
 class Form:
-    """`spell` gives the line that the form comes to, or several lines."""
+    """A titled list of fields. `spell` turns their values into one or more command lines."""
 
     title: str
     fields: tuple[FormField, ...]
     spell: Callable[[Values], str]
 
     def values(self) -> dict[str, str]:
-        """What stands in it at first."""
+        """Return the initial values."""
         return {field.key: field.value for field in self.fields}
 
     def problems(self, values: Values) -> dict[str, str]:
-        """What is wrong with each field that is not right."""
+        """Return the error message of each invalid field."""
         found = {}
         for field in self.fields:
             try:
@@ -81,19 +81,19 @@ class Form:
         return found
 
     def command(self, values: Values) -> c.Command:
-        """The command that the form comes to.  Raises BadInput."""
+        """Return the single command that the form produces. Raises BadInput."""
         [command] = self.commands(values)
         return command
 
     def commands(self, values: Values) -> list[c.Command]:
-        """All of them, where it may come to several.  Raises BadInput."""
+        """Return all commands that the form produces. Raises BadInput."""
         for field in self.fields:
             field.check(values.get(field.key, ""))
         return [parse(each) for each in self.spell(values).splitlines()]
 
 
 Maker = Callable[[Session, Values], Form]
-"""Makes a form from what stands in it so far; at first from what is highlighted."""
+"""Builds a form from its current values, which initially come from the selection."""
 
 
 # ---- fields of every kind
@@ -102,7 +102,7 @@ Maker = Callable[[Session, Values], Form]
 def choice(
     key: str, name: str, choices: Sequence[str], values: Values, steers: bool = False
 ) -> FormField:
-    """One of several; the first, unless `values` has another of them."""
+    """Return a single-choice field, set to the first choice unless `values` selects another."""
     value = values.get(key, "")
     if value not in choices:
         value = choices[0] if choices else ""
@@ -117,7 +117,7 @@ def choice(
 def several(
     key: str, name: str, choices: Sequence[str], values: Values, steers: bool = False
 ) -> FormField:
-    """At least one of several."""
+    """Return a multiple-choice field that requires at least one choice."""
     given = [v for v in split(values.get(key, "")) if v in choices]
 
     def check(chosen: str) -> None:
@@ -144,11 +144,13 @@ def typed(
     pids: Sequence[Pid],
     known: Classes = Map(),
 ) -> FormField:
-    """A field of a message, an input or a timer, by its type: choices where it has few values,
-    else free text that is checked as it is typed."""
+    """Return the form field for a typed field of a message, input or timer.
+
+    A type with few values gets choices. Any other gets free text that is checked on each key press.
+    """
     choices = _choices(kind, pids)
     if choices and value and value not in choices:
-        choices = (*choices, value)  # what a message really said is possible, too
+        choices = (*choices, value)  # always allow the message's actual value
 
     def check(typed_in: str) -> None:
         conform(read(typed_in), kind, known)
@@ -168,7 +170,7 @@ def _choices(kind: Any, pids: Sequence[Pid]) -> tuple[str, ...]:
 
 
 def example(kind: Any, pids: Sequence[Pid]) -> str:
-    """Some value of a type, in the notation: where a form starts when there is none to copy."""
+    """Return a sample value of a type, as the default when there is none to copy."""
     origin, args = get_origin(kind), get_args(kind)
     if choices := _choices(kind, pids):
         return choices[0]
@@ -198,7 +200,7 @@ def split(value: str) -> list[str]:
 def event_fields(
     kind: type[Event], session: Session, values: Values, like: Event | None = None
 ) -> list[FormField]:
-    """The fields of an event, filled from `values`, from one like it, or with examples."""
+    """Return an event's fields, filled from `values`, from `like`, or with examples."""
     pids = session.world.rules.pids
     found = []
     for name, hint in fields_of(kind).items():
@@ -213,8 +215,10 @@ def event_fields(
 
 
 def _said(session: Session, name: str, kind: Any) -> Iterator[str]:
-    """What a field of this name and type says in messages in flight, and in the nodes; and what was
-    ever signed, which anybody may repeat."""
+    """Yield the values of a field in messages in flight and in nodes.
+
+    For a signed field, also yield every value signed so far, since any node can replay those.
+    """
     flights = sorted(session.state.flights.values(), key=lambda f: -f.key)[:LOOKED]
     messages = [f.envelope.message for f in flights if name in f.envelope.message.names()]
     nodes = [node for node in session.world.nodes.values() if name in node.variables()]
@@ -233,6 +237,6 @@ def _fits(value: str, kind: Any, session: Session) -> bool:
 
 
 def assigned(values: Values, fields: Iterable[FormField]) -> str:
-    """ " n=(1, p1) value=A"."""
+    """Return an event's fields as assignments: " n=(1, p1) value=A"."""
     own = [f for f in fields if f.key.startswith("field.")]
     return "".join(f" {f.name}={values.get(f.key, f.value)}" for f in own)

@@ -1,4 +1,4 @@
-"""What a traitor could say to somebody in the place of what it says, and be believed."""
+"""Finds alternative messages that a Byzantine node could send and a receiver would accept."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ from playground.values import replace
 from playground.views.preview import Preview, arrival
 
 TRIED = 40
-"""So many messages are tried on a receiver."""
+"""The number of candidate messages to try on a receiver."""
 
 SHOWN = 3
-"""So many of those that it would do something with are offered."""
+"""The number of accepted messages to offer."""
 
 REFUSED = 2
-"""So many of those that it would refuse, if there are no others."""
+"""The number of rejected messages to offer if none is accepted."""
 
 
 class Lie(NamedTuple):
-    """A message, and what its receiver would make of it."""
+    """A forged message and the preview of its delivery."""
 
     message: Message
     heard: Preview
@@ -42,15 +42,17 @@ class Lie(NamedTuple):
 def lies(
     session: Session, state: State, src: Pid, dst: Pid, kind: type[Message], said: Message | None
 ) -> list[Lie]:
-    """The best ones first.  `said` is what it says, if nobody changes that; `state` is one in which
-    src is a traitor.  Messages that would be refused are left out, unless it has nothing else."""
+    """Return alternatives to the original message `said`, best first.
+
+    In `state`, src must be Byzantine. Rejected messages are returned only if none is accepted.
+    """
     believed: dict[Message, Lie] = {}
     refused: dict[Message, Lie] = {}
     for message in islice(_ideas(session, state, src, dst, kind, said), TRIED):
         lie = _mended(session, state, Envelope(src, dst, message))
         if lie is not None and lie.message != said:
             (refused if lie.heard.idle else believed).setdefault(lie.message, lie)
-    if not believed:  # what a receiver assumes anyway changes nothing, and is a lie all the same
+    if not believed:  # sending the receiver's default has no effect but is still a forgery
         return [lie for lie in refused.values() if said is None or not lie.heard.refused][:REFUSED]
     return sorted(believed.values(), key=lambda lie: _moved(said, lie.message))[:SHOWN]
 
@@ -58,7 +60,7 @@ def lies(
 def _ideas(
     session: Session, state: State, src: Pid, dst: Pid, kind: type[Message], said: Message | None
 ) -> Iterator[Message]:
-    """What the protocol offers for it, and what is said there with one field changed."""
+    """Yield the protocol's own forgeries, then the original message with one field changed."""
     known = [
         e.message
         for e in offered(session, [src])
@@ -75,13 +77,13 @@ def _ideas(
                 more.append(str(old + 1))
             for value in dict.fromkeys((*field.choices, *field.recent, *more)):
                 new = conform(read(value), hint, session.protocol.classes)
-                if new != "":  # which is what nobody has said yet
+                if new != "":  # the empty string means unset
                     yield replace(like, **{field.name: new})
             yield from (replace(like, **{field.name: new}) for new in _emptied(old))
 
 
 def _emptied(value: Any) -> Iterator[Any]:
-    """A chain whose last record lacks something optional, as an empty block does."""
+    """Yield a chain with one optional field of its last record cleared, as in an empty block."""
     if type(value) is tuple and value and isinstance(last := value[-1], Record):
         for name, hint in fields_of(type(last)).items():
             if NoneType in get_args(hint):
@@ -89,7 +91,7 @@ def _emptied(value: Any) -> Iterator[Any]:
 
 
 def offered(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
-    """What the protocol says that these could forge; nothing, if it has a mistake there."""
+    """Return the forgeries that the protocol declares for these nodes; none if that code fails."""
     if hasattr(session.protocol.module, "forgeries"):
         with suppress(BadInput):
             return forgeable(session, tuple(Corrupt(pid) for pid in traitors))
@@ -97,8 +99,10 @@ def offered(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
 
 
 def _mended(session: Session, state: State, envelope: Envelope) -> Lie | None:
-    """The message, with the fields that its receiver compares to something as they have to be: so a
-    digest follows what it is of.  None if it needs a signature that the liar can't have."""
+    """Correct the fields that the receiver checks, such as a digest, and preview the message.
+
+    Return None if it needs a signature that the sender cannot produce.
+    """
     message = envelope.message
     try:
         _, heard = arrival(session, state, Forge(envelope))
@@ -113,7 +117,7 @@ def _mended(session: Session, state: State, envelope: Envelope) -> Lie | None:
 
 
 def _moved(said: Message | None, message: Message) -> int:
-    """How many numbers differ: they say where a message belongs, such as to which round."""
+    """Count the differing numeric fields, which say where a message belongs, such as its round."""
     return sum(_is_place(new) for _, new in _differing(said or message, message))
 
 
@@ -122,7 +126,7 @@ def _is_place(value: Any) -> bool:
 
 
 def called(messages: Sequence[Message]) -> dict[Message, str]:
-    """A short name for each of these: what it says otherwise than the first one."""
+    """Name each message briefly by how it differs from the first."""
     if not messages:
         return {}
     first, *rest = messages
@@ -142,7 +146,7 @@ def called(messages: Sequence[Message]) -> dict[Message, str]:
 
 
 def _tells(value: Any) -> int:
-    """How much of a message it tells: a word most, and a number or an empty set least."""
+    """Rank how well a value identifies a message: words best, numbers and empty sets worst."""
     return 0 if _is_place(value) or value == frozenset() else 2 if isinstance(value, str) else 1
 
 
@@ -151,7 +155,7 @@ def _differing(old: Message, new: Message) -> Iterator[tuple[str, Any]]:
 
 
 def _brief(name: str, value: Any) -> str:
-    """Without the signatures under it."""
+    """Format a field briefly, without its signatures."""
     while isinstance(value, Signed):
         value = value.body
     said = re.sub(r", signed \w+", "", brief(value))

@@ -1,4 +1,4 @@
-"""Forms for what is said: to forge, edit and replay messages, and to ask a node."""
+"""Forms to forge, edit and replay messages, and to submit a request to a node."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def kinds(session: Session, base: type[E]) -> dict[str, type[E]]:
 
 
 def forge(session: Session, values: Values, like: Envelope | None = None) -> Form:
-    """A message that nobody sent; `like` is one to copy from."""
+    """Build the form that forges a message, copying its fields from `like`."""
     pids = session.world.rules.pids
     start: dict[str, str] = {}
     if like is not None:
@@ -60,7 +60,7 @@ def forge(session: Session, values: Values, like: Envelope | None = None) -> For
 
 
 def hearers(session: Session, kind: type[Event] | None) -> list[Pid]:
-    """Who does anything with such a message, itself or in one of its layers."""
+    """Return the nodes that handle this kind of message, directly or in a layer."""
     nodes = session.world.nodes
     return [
         pid
@@ -72,8 +72,10 @@ def hearers(session: Session, kind: type[Event] | None) -> list[Pid]:
 def _ends(
     session: Session, kind: type[Event] | None, values: Values, meant: bool
 ) -> tuple[Pid, list[Pid]]:
-    """From whom and to whom: as was chosen, unless nobody would hear that who could; `meant` is a
-    message that is to be copied, which goes where that went."""
+    """Return the sender and receivers: the chosen ones, unless no chosen receiver handles the kind.
+
+    If `meant`, the form copies a message and keeps its receiver.
+    """
     hear = hearers(session, kind)
     src, dsts = values.get("src", ""), split(values.get("dst", ""))
     aimed = meant or not hear
@@ -84,14 +86,14 @@ def _ends(
 
 
 def _speaker(session: Session, hear: Sequence[Pid]) -> Pid:
-    """In whose name one speaks to any of these: a node whose keys one has, if there is one."""
+    """Return a default sender for these receivers, preferring a Byzantine node."""
     pids, corrupt = session.world.rules.pids, session.world.corrupt
     able = [pid for pid in pids if any(other != pid for other in hear)] or list(pids)
     return next((pid for pid in able if pid in corrupt), able[0])
 
 
 def _latest(session: Session, kind: type[Event] | None, like: Envelope | None) -> Event | None:
-    """A message to copy from: the one that is meant, or the newest of its kind in flight."""
+    """Return a message to copy from: `like`, or else the newest of its kind in flight."""
     if like is not None and type(like.message) is kind:
         return like.message
     for flight in reversed(session.state.in_flight()):
@@ -101,17 +103,19 @@ def _latest(session: Session, kind: type[Event] | None, like: Envelope | None) -
 
 
 def edit(session: Session, values: Values, flight: InFlightMessage) -> Form:
-    """A message in flight that will say something else; only what differs is spelled.  Raises
-    BadInput if it has nothing that could."""
+    """Build the form that edits a message in flight. Its command names only the changed fields.
+
+    Raises BadInput if the message has no fields.
+    """
     message = flight.envelope.message
     if not message.names():
-        raise BadInput(f"{type(message).__name__} has no field that could say something else")
+        raise BadInput(f"{type(message).__name__} has no fields to edit")
     own = event_fields(type(message), session, values, message)
 
     def spell(v: Values) -> str:
         changed = [f for f in own if v.get(f.key, f.value) != text(getattr(message, f.name))]
         if not changed:
-            raise Unfinished("nothing is changed yet")
+            raise Unfinished("change at least one field")
         return f"edit {flight.name}{assigned(v, changed)}"
 
     title = (
@@ -121,13 +125,13 @@ def edit(session: Session, values: Values, flight: InFlightMessage) -> Form:
 
 
 def ask(session: Session, values: Values) -> Form:
-    """An input, by default what the protocol's workload asks of that node."""
+    """Build the form that submits an input, by default the node's next one in the workload."""
     able = [p for p in session.world.rules.pids if _inputs(session, p)]
     if not able:
-        raise BadInput(f"nothing can be asked of a node of {session.protocol.name}")
+        raise BadInput(f"no node of {session.protocol.name} accepts requests")
     able = [p for p in able if p not in session.world.down]
     if not able:
-        raise BadInput("whoever could be asked for something is down")
+        raise BadInput("every node that accepts requests is down; recover one first")
     due = next((each.pid for each in owed(session.world)), "")
     pid = choice("pid", "node", able, {"pid": due, **values}, steers=True)
     known = _inputs(session, pid.value)
@@ -141,7 +145,7 @@ def ask(session: Session, values: Values) -> Form:
     def spell(v: Values) -> str:
         return f"ask {name_text(v.get('pid', ''))} {v.get('input', '')}{assigned(v, own)}"
 
-    return Form("ask a node", (pid, kind, *own), spell)
+    return Form("submit a request", (pid, kind, *own), spell)
 
 
 def _inputs(session: Session, pid: Pid) -> dict[str, type[Event]]:
@@ -150,7 +154,7 @@ def _inputs(session: Session, pid: Pid) -> dict[str, type[Event]]:
 
 
 def replay(session: Session, values: Values) -> Form:
-    """A message that was sent once, by default the one that the last step was about."""
+    """Build the form that replays an earlier message, by default that of the last step."""
     sent = session.state.numbers
     if not sent:
         raise BadInput("no message has been sent yet")
@@ -172,4 +176,4 @@ def replay(session: Session, values: Values) -> Form:
 
 
 AGAIN = "the same node"
-"""To whom a message is replayed, if not to another one."""
+"""The choice that replays a message to its original receiver."""

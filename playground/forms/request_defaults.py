@@ -1,4 +1,4 @@
-"""The request that the form for inputs proposes."""
+"""The default values of the request form."""
 
 from __future__ import annotations
 
@@ -18,8 +18,9 @@ from playground.views.hues import PAYLOADS
 
 
 def usual_request(session: Session, pid: Pid) -> Input | None:
-    """Return the input that the node's user owes, the next one of its program, or its first one
-    in the workload.  A node without any takes another node's."""
+    """Return the input that the node is waiting for, the next one of its program, or its first one
+    in the workload. A node without any takes another node's.
+    """
     world = session.world
     program = world.programs.get(pid)
     workload = sorted(session.protocol.workload(session.nodes), key=lambda ask: ask[0] != pid)

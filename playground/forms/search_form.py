@@ -1,4 +1,4 @@
-"""The form for a search: what to look for, and how far."""
+"""The form for a search: its target and its bounds."""
 
 from __future__ import annotations
 
@@ -21,22 +21,23 @@ from playground.session_search.search_request import (
 )
 
 ANY = "any"
-"""The choice of whoever has no property in mind."""
+"""The choice that checks every property."""
 
 KINDS: dict[str, Verb] = {
     "a violation": "search",
     "a dead end": "search",
-    "a way to a goal": "reach",
-    "a way to a condition": "way",
+    "a path to a goal": "reach",
+    "a path to a condition": "way",
     "a showpiece": "show",
     "a bug, by fuzzing": "fuzz",
 }
 
 
 def search_form(session: Session, values: Values) -> Form:
-    """The fields depend on what is looked for; only bounds that differ from the usual ones are
-    spelled."""
-    offered = [kind for kind in KINDS if kind == "a way to a condition" or _names(session, kind)]
+    """Build the search form. Its fields depend on the target, and its command names only the bounds
+    that differ from the defaults.
+    """
+    offered = [kind for kind in KINDS if kind == "a path to a condition" or _names(session, kind)]
     kind = choice("kind", "look for", offered, values, steers=True)
     verb = KINDS[kind.value]
     what = _what(session, kind.value, values)
@@ -66,7 +67,7 @@ def _names(session: Session, kind: str) -> list[str]:
 
 
 def _what(session: Session, kind: str, values: Values) -> FormField:
-    if kind == "a way to a condition":
+    if kind == "a path to a condition":
         first = f"{session.world.rules.pids[0]} down"
         value = values.get("what", first)
         known = [n for k in KINDS if k != kind for n in _names(session, k)]

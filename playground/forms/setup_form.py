@@ -23,8 +23,10 @@ NO_BUG = "none"
 
 
 def setup_form(protocol: ProtocolFile, current: Mapping[str, Any], values: Values) -> Form:
-    """A form that starts at the `current` set-up and spells `setup NAME=VALUE ...` for whatever
-    differs from the defaults.  Raises BadInput if there is nothing to choose."""
+    """Build a form that starts at the `current` set-up and produces `setup NAME=VALUE ...`.
+
+    The command names only non-default values. Raises BadInput if there is nothing to choose.
+    """
     with calling(protocol.module, "setup"):
         kinds = get_type_hints(protocol.module.setup)
     defaults = {name: _default(p.default) for name, p in protocol.parameters.items()}
@@ -64,7 +66,7 @@ def _field(name: str, kind: Any, value: str, default: str) -> FormField:
 
 
 def read_setup(command: str) -> dict[str, Any]:
-    """The settings in `setup NAME=VALUE ...`.  Raises BadInput."""
+    """Parse the settings in `setup NAME=VALUE ...`. Raises BadInput."""
     try:
         return settings(shlex.split(command)[1:], "setup")
     except ValueError:
@@ -78,5 +80,5 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
     nodes = line(("nodes ", "dim"), visible(", ".join(f"{n} {role}" for role, n in roles.items())))
     about = inspect.getdoc(protocol.module.setup) or ""
     if bug := protocol.bugs.get(setup.get("bug", "")):
-        about = f"{bug.doc} Breaks {', '.join(bug.breaks)}."
+        about = f"{bug.doc} Violates {', '.join(bug.breaks)}."
     return [nodes, prose(" ".join(about.split()))]

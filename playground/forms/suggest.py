@@ -1,4 +1,4 @@
-"""What could be typed here and now: for the palette, and to complete a command that is begun."""
+"""Suggests commands for the current state, for the palette and for completion."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from playground.values import naturally
 from playground.views.view import say
 
 SHOWN = 200
-"""How many messages in flight are offered."""
+"""The maximum number of messages in flight to suggest."""
 
 
 def possible(session: Session) -> Iterator[tuple[str, str]]:
-    """Lines of the notation that make sense now, each with a word about it."""
+    """Yield the commands that are possible now, each with a short description."""
     state = session.state
     flights = state.in_flight()[:SHOWN]
     for flight in flights:
@@ -36,30 +36,30 @@ def possible(session: Session) -> Iterator[tuple[str, str]]:
             yield f"deliver {flight.name}", f"{say(flight.envelope.message)} {_link(flight)}"
     for pid, timer in naturally(state.world.timers):
         fire = Fire(pid, timer)
-        yield spell(state, fire), "choose this" if is_choice(fire) else "let this timer run out"
+        yield spell(state, fire), "choose this option" if is_choice(fire) else "fire this timer"
     yield from _asks(session)
     for pid in state.world.rules.pids:
         if pid in state.world.down:
-            yield f"recover {name_text(pid)}", "it comes back with what it wrote to disk"
+            yield f"recover {name_text(pid)}", "restart the node from its stable storage"
         else:
-            yield f"crash {name_text(pid)}", "it forgets what it did not write to disk"
+            yield f"crash {name_text(pid)}", "the node loses its volatile state"
     for flight in flights:
         about = f"{say(flight.envelope.message)} {_link(flight)}"
         for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
             yield f"{verb} {flight.name}", about
     if state.world.cuts:
-        yield "heal", "mend all links"
+        yield "heal", "heal all links"
     for name in session.history.bookmarks:
         yield f"goto {name}", "a bookmark"
     yield from _searches(session)
     for p in session.properties:
         word = "reached" if p.kind == "eventually" else "violated"
         if p.name not in state.goals:
-            yield f"until {p.name} {word}", "run fairly until this is so"
+            yield f"until {p.name} {word}", "run the fair schedule until this holds"
 
 
 def lines(session: Session, start: str) -> Iterator[str]:
-    """What could be typed that begins like `start`; before that, what is possible at all."""
+    """Yield the completions of `start`, or every possible command if it is empty."""
     if start.strip():
         yield from completions(session, start)
     else:
@@ -67,7 +67,7 @@ def lines(session: Session, start: str) -> Iterator[str]:
 
 
 def completions(session: Session, start: str) -> Iterator[str]:
-    """The lines that begin like `start`, and then single words."""
+    """Yield the commands that begin with `start`, then single verbs."""
     if not start.strip():
         return
     for line, _ in possible(session):
@@ -82,8 +82,11 @@ def completions(session: Session, start: str) -> Iterator[str]:
 
 
 def _by_kind(session: Session) -> Iterator[str]:
-    """Messages as a scenario says them: of each kind one, then several by a star, then the others;
-    at last those of any kind."""
+    """Yield commands that select messages by kind and link, as scenarios do.
+
+    For each kind: one message, then wildcards, then the other messages. Patterns for any kind come
+    last.
+    """
     envelopes = [flight.envelope for flight in session.state.in_flight()[:SHOWN]]
     links: dict[str, list[Link]] = {}
     for e in envelopes:
@@ -98,7 +101,7 @@ def _by_kind(session: Session) -> Iterator[str]:
 
 
 def _together(kind: str, links: Sequence[Link]) -> list[str]:
-    """What means several of these messages, the narrowest first."""
+    """Return the wildcard patterns that match several of these messages, narrowest first."""
     wider = [
         link for src, dst in links for link in ((src, ANYBODY), (ANYBODY, dst), (ANYBODY, ANYBODY))
     ]
@@ -108,16 +111,16 @@ def _together(kind: str, links: Sequence[Link]) -> list[str]:
 
 
 def _searches(session: Session) -> Iterator[tuple[str, str]]:
-    yield "search", "a run from here that breaks any property"
+    yield "search", "find a run from here that violates any property"
     yield "fuzz", "random runs from here, with every fault that the model allows"
     for piece in session.protocol.showpieces.values():
         yield f"show {piece.name}", piece.about
     for p in session.properties:
         if p.kind == "eventually":
-            yield f"reach {p.name}", "can it still be reached? the shortest way"
-            yield f"search {p.name}", "a run after which it can't be reached"
+            yield f"reach {p.name}", "find the shortest path to this goal"
+            yield f"search {p.name}", "find a run that makes this goal unreachable"
         else:
-            yield f"search {p.name}", "a run from here that breaks it"
+            yield f"search {p.name}", "find a run from here that violates this property"
 
 
 def _asks(session: Session) -> Iterator[tuple[str, str]]:
@@ -129,7 +132,7 @@ def _asks(session: Session) -> Iterator[tuple[str, str]]:
                 form = ask(session, {"pid": pid, "input": kind.__name__})
             except BadInput:
                 continue
-            yield form.spell(form.values()), "ask this of the node"
+            yield form.spell(form.values()), "submit this request"
 
 
 def _link(flight: InFlightMessage) -> str:

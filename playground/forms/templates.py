@@ -1,4 +1,4 @@
-"""Lines to begin from, for verbs that can say more than a list of all would hold: `forge` ..."""
+"""Command templates for verbs such as `forge`, which have too many forms to list."""
 
 from __future__ import annotations
 
@@ -21,19 +21,20 @@ from playground.values import naturally, text
 from playground.views.view import addressed
 
 SHOWN = 50
-"""How many messages in flight give an example."""
+"""The maximum number of messages in flight to use as examples."""
 
 
 def templates(session: Session, start: str) -> Iterator[str]:
-    """Whole lines of the verb that `start` begins with, which can be carried out now, or nearly:
-    each with a value that can be written over."""
+    """Yield complete commands for the verb in `start`, with sample values to edit."""
     verb = start.split()[0]
     yield from TEMPLATES[verb](session, start) if verb in TEMPLATES else ()
 
 
 def _forge(session: Session, start: str) -> Iterator[str]:
-    """Like each message in flight, then one of every kind; or of the kind, and between the nodes,
-    that are named already."""
+    """Yield a forgery like each message in flight, then one of every kind.
+
+    If `start` already names a kind and a link, yield only that forgery.
+    """
     if named := re.match(r"forge (\w+) (\w+)>([\w,]+) ", start):
         kind, src, dst = named.groups()
         yield from _forged(session, {"kind": kind, "src": src, "dst": dst})
@@ -45,7 +46,7 @@ def _forge(session: Session, start: str) -> Iterator[str]:
 
 
 def _forged(session: Session, values: dict[str, str]) -> Iterator[str]:
-    """With what would stand in the form."""
+    """Yield the forge command with the form's default values."""
     with suppress(BadInput):
         form = forge(session, values)
         if not form.problems(form.values()):
@@ -60,7 +61,7 @@ def _edit(session: Session, _: str) -> Iterator[str]:
 
 
 def _cut(session: Session, _: str) -> Iterator[str]:
-    """Each node by itself, then single directions."""
+    """Yield commands that isolate each node, then commands that cut one direction."""
     pids = session.world.rules.pids
     for pid in pids:
         if others := [p for p in pids if p != pid]:
@@ -80,7 +81,7 @@ def _corrupt(session: Session, _: str) -> Iterator[str]:
 
 
 def _until(session: Session, _: str) -> Iterator[str]:
-    """Fields are compared to what they are now, which can be written over."""
+    """Yield conditions. Those on variables compare them with their current values."""
     for pid, node in session.world.nodes.items():
         yield f"until {pid} decided"
         yield from (f"until {pid}.{name} == {text(now)}" for name, now, _ in variables(node))
@@ -90,13 +91,13 @@ def _until(session: Session, _: str) -> Iterator[str]:
 
 
 def _crash(session: Session, _: str) -> Iterator[str]:
-    """In the middle of a step."""
+    """Yield crashes in the middle of a step."""
     world = session.world
     yield from (str(CrashCommand(p, 1)) for p in world.rules.pids if p not in world.down)
 
 
 def _recover(session: Session, _: str) -> Iterator[str]:
-    """With an empty disk."""
+    """Yield recoveries with an empty disk."""
     world = session.world
     yield from (str(RecoverCommand(p, True)) for p in world.rules.pids if p in world.down)
 
@@ -106,25 +107,25 @@ def _heal(session: Session, _: str) -> Iterator[str]:
 
 
 def _replay(session: Session, _: str) -> Iterator[str]:
-    """The newest first."""
+    """Yield replays, newest message first."""
     sent = session.state.numbers
     yield from (f"replay m{number}" for number in range(sent, max(sent - SHOWN, 0), -1))
 
 
 def _advance(session: Session, _: str) -> Iterator[str]:
-    with suppress(BadInput):  # where there is no time
+    with suppress(BadInput):  # the model is untimed
         yield _spelled(faults.advance(session, {}))
 
 
 def _clock(session: Session, _: str) -> Iterator[str]:
-    """What a form begins with, for each node by itself."""
+    """Yield a rate change and an offset change for each node's clock."""
     for pid in session.world.rules.pids if session.world.time is not None else ():
         yield f"clock {name_text(pid)} rate=0.5"
         yield f"clock {name_text(pid)} offset=1"
 
 
 def _believe(session: Session, start: str) -> Iterator[str]:
-    """What you can make a node believe in the place of its failure detector."""
+    """Yield commands that override a node's failure detector."""
     verb, world = start.split()[0], session.world
     for pid in world.rules.pids:
         if pid not in world.down and verb in beliefs(world.nodes[pid]):
@@ -132,7 +133,7 @@ def _believe(session: Session, start: str) -> Iterator[str]:
 
 
 def _spelled(form: Form) -> str:
-    """A line with what stands in a form at first."""
+    """Return the command that a form's initial values produce."""
     return form.spell(form.values())
 
 

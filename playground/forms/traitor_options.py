@@ -1,5 +1,4 @@
-"""What traitors can do to a receiver: tell it something else, nothing, or the same later, and pass
-on to it what others were told."""
+"""A traitor's options for one receiver: alter, omit or delay a message, or replay another."""
 
 from __future__ import annotations
 
@@ -23,33 +22,34 @@ from playground.views.preview import Preview, arrival
 from playground.views.view import say
 
 NOTHING, NO_MORE, LATER, NOW = "nothing", "nothing more", "later", "now"
-"""What else one can do to a receiver than tell it something."""
+"""The options other than sending a different message."""
 
-AS_THEY_DO = "as it is"
-"""What several traitors do who have said different things."""
+AS_THEY_DO = "unchanged"
+"""The option that changes nothing, when several traitors have sent different messages."""
 
 BY_HAND = "by hand"
 
 REPLAYED = 2
-"""So many messages of others are offered, the last ones."""
+"""The number of other nodes' recent messages to offer for replay."""
 
 
 class Option(NamedTuple):
-    """One thing to do to a receiver: the lines that do it, and what it would make of that."""
+    """One option for a receiver: the commands that perform it, and the receiver's reaction."""
 
     lines: tuple[str, ...] = ()
     effect: str = ""
 
 
 Options = dict[str, Option]
-"""By their names; the first is to change nothing."""
+"""Options by name. The first one changes nothing."""
 
 
 class Moment(NamedTuple):
-    """When the traitors speak: now or, if they have said nothing yet, as the next round begins.
+    """The state in which the traitors send: now or, if nothing is in flight, the next round's
+    start.
 
-    turned  the lines that make them traitors, or give them a strategy
-    begun   the line that begins the round
+    turned  the commands that corrupt them or give them a strategy
+    begun   the command that starts the round
     """
 
     state: State
@@ -58,7 +58,7 @@ class Moment(NamedTuple):
 
 
 def speaking(session: Session, traitors: Sequence[Pid], strategy: str) -> Moment:
-    """When these speak, who may not be traitors yet."""
+    """Return the state in which these nodes send, corrupting them first if necessary."""
     state, turned = session.state, list[str]()
     for pid in traitors:
         new = strategy in strategies(session, pid) and strategy != followed(session, pid)
@@ -84,7 +84,7 @@ def options(
     kind: type[Message],
     like: Envelope | None,
 ) -> Options:
-    """What these can do to this receiver by messages of this kind; `like` is one that is meant."""
+    """Return the traitors' options for one receiver and message kind. `like` selects a message."""
     each = [_options(session, state, src, dst, kind, like) for src in traitors]
     return each[0] if len(each) == 1 else _together(each)
 
@@ -97,7 +97,7 @@ def _options(
     kind: type[Message],
     like: Envelope | None,
 ) -> Options:
-    """What this traitor can do to this receiver."""
+    """Return one traitor's options for one receiver."""
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
     flight = _meant([f for f in flights if type(f.envelope.message) is kind], like)
     said = flight.envelope.message if flight else None
@@ -123,14 +123,14 @@ def _options(
 def replays(
     session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Options:
-    """Which messages of loyal nodes, of those `sent` to others, can be passed on to this one."""
+    """Return the options that replay to `dst` what correct nodes have `sent` to others."""
     return dict(islice(_replays(session, state, dst, kind, sent), REPLAYED))
 
 
 def _replays(
     session: Session, state: State, dst: Pid, kind: type[Message], sent: Sequence[InFlightMessage]
 ) -> Iterator[tuple[str, Option]]:
-    """Only what is signed can be; and what is on its way to this one need not be."""
+    """Yield replays of signed messages, skipping those already in flight to `dst`."""
     auth, loyal = state.world.rules.model.auth, {*state.world.rules.pids} - state.world.corrupt
     known = {(e.src, e.message) for f in state.in_flight() if (e := f.envelope).dst == dst}
     for flight in reversed(sent):
@@ -146,16 +146,16 @@ def _replays(
 
 
 def _effect(heard: Preview) -> str:
-    """What its receiver would make of it: what that breaks, or its answer, or what it notes."""
+    """Describe the receiver's reaction: a violation, its reply, or its change of state."""
     if heard.idle:
-        why = next(iter((*heard.alarms, *heard.effects)), "it does not hear of it")
-        return f"✗ refuses it: {heard.refused}" if heard.refused else f"✗ {why}"
+        why = next(iter((*heard.alarms, *heard.effects)), "never receives it")
+        return f"✗ rejects it: {heard.refused}" if heard.refused else f"✗ {why}"
     answers = (effect for effect in heard.effects if effect.startswith("sends "))
     return f"→ {[*heard.alarms, *answers, *heard.effects][0]}"
 
 
 def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFlightMessage | None:
-    """The oldest of these that is most like the one that is meant."""
+    """Return the oldest of the messages that are most similar to `like`."""
 
     def alike(flight: InFlightMessage) -> int:
         said, meant = flight.envelope.message, like.message if like else None
@@ -167,7 +167,7 @@ def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFligh
 
 
 def _together(options: Sequence[Options]) -> Options:
-    """What several traitors can do: each does its part of it, if that would be believed."""
+    """Combine several traitors' options. Each does its part if the receiver would accept it."""
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
         if option.lines and not option.effect.startswith("✗"):
@@ -179,11 +179,11 @@ def _together(options: Sequence[Options]) -> Options:
 
 
 def strategies(session: Session, pid: Pid) -> dict[str, type[Role]]:
-    """What a node may do as a traitor, by name."""
+    """Return a node's Byzantine strategies by name."""
     return session.protocol.strategies(type(session.world.nodes[pid]))
 
 
 def followed(session: Session, pid: Pid) -> str:
-    """The strategy that a node follows already."""
+    """Return the name of the strategy that a node currently follows."""
     name = snake(type(session.world.nodes[pid]).__name__)
     return name if name in strategies(session, pid) else BY_HAND

@@ -1,1 +1,1 @@
-"""One script on several protocols, side by side."""
+"""Comparisons, which run one script on several protocols side by side."""

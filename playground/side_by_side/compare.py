@@ -1,4 +1,4 @@
-"""Side by side: one script of faults played on several protocols."""
+"""Runs one script of faults on several protocols, each in its own lane."""
 
 from __future__ import annotations
 
@@ -23,14 +23,19 @@ from playground.text.grammar import WORDS, parse
 from playground.values import text
 
 HISTORY = frozenset({"undo", "redo", "goto", "bookmark"})
-"""Words that move through a history.  Each lane has its own, and they go back together."""
+"""Commands that move through the history. They are not suggested, as lanes undo only together."""
 
 
 @dataclass(frozen=True)
 class LaneSummary:
-    """What can be seen of a lane: its goals by a word each, what its nodes told last, what broke,
-    the lines that were refused in the last step, with the reason, and of a register who is served
-    and told right."""
+    """A summary of one lane.
+
+    goals    the verdict of each goal
+    told     the last output of each node
+    broken   the violated properties
+    refused  why commands of the last step were refused
+    seating  for a register, the availability and consistency that its clients see
+    """
 
     goals: tuple[tuple[str, str], ...]
     told: tuple[tuple[str, str], ...]
@@ -49,7 +54,7 @@ class LaneSummary:
 
 @dataclass(frozen=True)
 class ComparisonRow:
-    """A step of the script in all lanes, and what was expected of them."""
+    """One step of the script in all lanes, with the results of its expectations."""
 
     number: int
     say: str
@@ -58,9 +63,9 @@ class ComparisonRow:
 
     @property
     def differs(self) -> bool:
-        """Do the lanes differ in what they came to: in the word of a goal that all of them have,
-        in what was told, whoever told it, in what broke or was refused, in who is served and told
-        right?"""
+        """Whether the lanes differ in a shared goal's verdict, in their outputs (from any node), in
+        violations or refusals, or in availability and consistency.
+        """
         views = list(self.views.values())
         shared = set.intersection(*({name for name, _ in v.goals} for v in views))
         register = all(v.seating.totals for v in views)
@@ -81,8 +86,10 @@ class SideBySide:
     """A comparison and its sessions, one for each lane."""
 
     def __init__(self, path: Path, lanes: list[str] | None = None) -> None:
-        """With the named lanes only (by name, or by protocol), in that order; a script that has no
-        lanes is for the named protocols.  Raises BadInput."""
+        """Load a comparison with only the given lanes, selected by name or protocol, in that order.
+
+        For a script without lanes, `lanes` names the protocols. Raises BadInput.
+        """
         self.path = path
         self.file = load(path, lanes or [])
         self.comparison = self.file.comparison
@@ -91,44 +98,47 @@ class SideBySide:
         names = [lane.name for lane in self.lanes]
         for name in names:
             if names.count(name) > 1:
-                raise BadInput(f"lane {name} is there twice; give each lane a name of its own")
+                raise BadInput(f"lane {name} appears twice; give each lane a unique name")
         if len(self.lanes) < 2:
-            raise BadInput(f"one lane can't be compared; there are {', '.join(self._numbers)}")
+            raise BadInput(
+                f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
+            )
         self.sessions = {lane.name: self._opened(lane) for lane in self.lanes}
         self.turns: list[Turn] = []
         self.rows: list[ComparisonRow] = []
-        """What each of them has come to."""
+        """The result of each turn."""
         self._check()
 
     @property
     def total(self) -> int:
-        """How many steps the script has."""
+        """The number of steps in the script."""
         return len(self.comparison.step)
 
     @property
     def done(self) -> int:
-        """How many of them are done."""
+        """The number of completed steps of the script."""
         return sum(turn.complete for turn in self.turns)
 
     def play(self) -> Iterator[ComparisonRow]:
-        """The script, step by step."""
+        """Play the rest of the script, yielding a row for each step."""
         while self.done < self.total:
             yield self.next()
 
     def next(self) -> ComparisonRow:
-        """The next step of the script, in all lanes.  Raises BadInput if there is none."""
+        """Play the next step of the script in all lanes. Raises BadInput if there is none."""
         return self.finish(self.begin())
 
     def say(self, line: str) -> ComparisonRow:
-        """A line of the notation, in which lanes may have words of their own, in all lanes.  Raises
-        BadInput, and nothing is done, if it makes no sense or all refuse it."""
+        """Execute a command in all lanes, expanding each lane's `$words`.
+
+        Raises BadInput, with no effect, if the command is invalid or every lane refuses it.
+        """
         return self.finish(self.begin(line))
 
     def begin(self, line: str | None = None) -> LongTask[Turn]:
-        """The same, to be gone on with before `finish`: the line, or the next step of the script.
-        Raises BadInput."""
+        """Start a command, or the script's next step, as a task for `finish`. Raises BadInput."""
         if line is None and self.done == self.total:
-            raise BadInput("that was the whole script")
+            raise BadInput("the script has ended")
         written = self.comparison.step[self.done].do if line is None else line.split("\n")
         meant = {
             lane.name: [m for each in written for m in self._meant(lane, each)]
@@ -138,11 +148,14 @@ class SideBySide:
         return take_turn(heading, self.sessions, meant, scripted=line is None)
 
     def finish(self, turning: LongTask[Turn]) -> ComparisonRow:
-        """Go on to its end, unless it was stopped.  A step of the script that was stopped is not
-        done, though what it did is.  Raises BadInput if all lanes refuse a typed line."""
+        """Run a task to completion, unless it was stopped, and return its row.
+
+        A stopped step of the script keeps its effects but does not count as done. Raises BadInput
+        if every lane refuses a typed command.
+        """
         number = self.done
         turn = turning.finish()
-        assert turn is not None, "also stopped, it comes to something"
+        assert turn is not None, "even a stopped task has a result"
         self.turns.append(turn)
         refused = {name: tuple(why) for name, why in turn.refused.items()}
         if not turn.scripted and all(refused.values()):
@@ -153,7 +166,7 @@ class SideBySide:
         return self.rows[-1]
 
     def _judged(self, number: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
-        """With what the script expected, if that was a whole step of it."""
+        """Build a turn's row, checking the expectations if it completed a step of the script."""
         if not turn.complete:
             return ComparisonRow(number, turn.heading, views, [])
         step = self.comparison.step[number]
@@ -166,7 +179,7 @@ class SideBySide:
         return ComparisonRow(number + 1, step.say, views, compared)
 
     def back(self) -> bool:
-        """Undo what was done last, in all lanes; False if there is nothing."""
+        """Undo the last turn in all lanes. Return False if there is none."""
         if not self.turns:
             return False
         for name, step in self.turns.pop().before.items():
@@ -175,19 +188,20 @@ class SideBySide:
         return True
 
     def copy(self, name: str) -> Session:
-        """A session that is where this lane is, and goes its own way from there."""
+        """Return an independent copy of a lane's session."""
         lane = next(lane for lane in self.lanes if lane.name == name)
         session = self._opened(lane)
         session.history = self.sessions[name].history.alone()
         return session
 
     def lines(self, name: str) -> list[str]:
-        """What led a lane to where it is."""
+        """Return the commands that a lane has executed."""
         return [line for turn in self.turns for line in turn.lines[name]]
 
     def suggest(self, start: str, first: str) -> Iterator[str]:
-        """Lines for all lanes that begin like `start`: those of the script, whose words each lane
-        has its own for, then those that make sense in the lane `first`, and in the others."""
+        """Yield completions of `start`: from the script, then from lane `first`, then from the
+        others.
+        """
         from playground.forms import suggest
 
         script = (line for step in self.comparison.step for line in step.do)
@@ -203,8 +217,9 @@ class SideBySide:
                 yield line
 
     def end(self) -> list[tuple[str, Expectation]]:
-        """What each lane is expected to come to, compared with what it is; and that nothing breaks
-        without an excuse, unless it says so."""
+        """Check each lane's final expectations, and that it has no unexpected violation in its
+        model.
+        """
         found: list[tuple[str, Expectation]] = []
         for lane in self.lanes:
             session = self.sessions[lane.name]
@@ -227,8 +242,10 @@ class SideBySide:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
     def _meant(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
-        """A line in the words of a lane: none or several, if it is one word.  `keys` say where in
-        the file it stands."""
+        """Expand a command's `$words` for a lane. `keys` locate the command in the file.
+
+        A command that is a single `$word` may expand to any number of commands.
+        """
         for word in re.findall(r"\$(\w+)", line):
             if word not in lane.words:
                 sentence = unknown(f"word of lane {lane.name}", word, lane.words)
@@ -255,11 +272,11 @@ class SideBySide:
             raise error.at(where) from None
 
     def _check(self) -> None:
-        """Every line must be of the notation, and every expectation known, in every lane."""
+        """Validate every command and expectation of the script in every lane."""
         for number, step in enumerate(self.comparison.step):
             if step.ask and step.ask.answer not in step.ask.choices:
                 where = self.file.place("step", number, "ask", "answer")
-                raise BadInput(f"the answer {step.ask.answer!r} is none of the choices", where)
+                raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", where)
             for name in step.expect:
                 if name not in self._numbers:
                     where = self.file.place("step", number, "expect", name)
@@ -289,7 +306,7 @@ class SideBySide:
 
 
 def look(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
-    """What can be seen of a session now."""
+    """Summarize the current state of a session."""
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
     told = session.state.told
@@ -298,7 +315,7 @@ def look(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
         told=tuple(
             (pid, text(told[pid].output).removesuffix("()"))
             for pid in session.world.rules.pids
-            if pid in told and not isinstance(told[pid].output, Executed)  # its client is told
+            if pid in told and not isinstance(told[pid].output, Executed)  # the client reports it
         ),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,

@@ -1,4 +1,4 @@
-"""Where the lanes of a comparison differ, in a line for each."""
+"""Describes how the lanes of a comparison differ, in one line per lane."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from playground.views.view import at_once
 
 
 def differences(row: ComparisonRow) -> list[Line]:
-    """Verdicts that set the lanes apart; their outputs only where the verdicts do not."""
+    """Return the verdicts that distinguish the lanes or, if none do, their outputs."""
     lanes = [*row.views.values()]
     facts = [(*_verdicts(lane, lanes),) for lane in lanes]
     if not row.differs:
-        return [_line("They are alike", (*facts[0], *_outputs(lanes[0])), "no output yet")]
+        return [_line("No difference", (*facts[0], *_outputs(lanes[0])), "no output yet")]
     nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
         facts, nothing = [_outputs(lane) for lane in lanes], "no output yet"

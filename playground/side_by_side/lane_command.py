@@ -1,4 +1,4 @@
-"""What is done in all lanes of a comparison, a part at a time: no lane gets ahead of the others."""
+"""Executes commands in all lanes of a comparison in lockstep."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ from playground.text.grammar import parse
 
 @dataclass
 class Turn:
-    """Something that is done in all lanes: a step of the script, or a line that was typed.
+    """A step of the script, or a typed command, executed in all lanes.
 
-    before     the step of its session at which each lane was
-    lines      what each lane carried out
-    refused    why it refused others
-    cut_short  stopped before all was done
+    before     each lane's step number before the turn
+    lines      the commands that each lane executed
+    refused    why each lane refused any others
+    cut_short  whether the turn was stopped early
     """
 
     heading: str
@@ -41,7 +41,7 @@ class Turn:
 
     @property
     def complete(self) -> bool:
-        """Was it a step of the script, to its end?"""
+        """Whether the turn completed a step of the script."""
         return self.scripted and not self.cut_short
 
 
@@ -51,8 +51,11 @@ def take_turn(
     lines: Mapping[str, Sequence[str]],
     scripted: bool,
 ) -> LongTask[Turn]:
-    """`lines` are what each lane is to do, in its own words; they make sense.  What a lane refuses
-    is told, and the others go on; stopped, runs end in all lanes after as many steps."""
+    """Return a task that executes each lane's `lines`, which must be expanded and valid.
+
+    If a lane refuses a command, that is recorded and the others continue. Stopping the task ends a
+    run after the same number of steps in every lane.
+    """
     commands = {name: [*map(parse, lines[name])] for name in sessions}
     total = sum(steps_of(command) for own in commands.values() for command in own)
     turn = Turn(heading, scripted, {name: s.state.step for name, s in sessions.items()})
@@ -60,7 +63,7 @@ def take_turn(
 
 
 class _Lanes:
-    """A turn under way."""
+    """A turn in progress."""
 
     def __init__(self, sessions: Mapping[str, Session], turn: Turn) -> None:
         self._sessions = sessions
@@ -70,7 +73,7 @@ class _Lanes:
         turn.refused = {name: [] for name in sessions}
 
     def play(self, commands: Mapping[str, Sequence[Command]]) -> Parts[Turn]:
-        """Verdicts are made at its end, as they may take as long as the rest."""
+        """Execute the commands, then compute the verdicts, which can take just as long."""
         for name, session in self._sessions.items():
             session.listeners.append(self._turn.lines[name].append)
         try:
@@ -82,13 +85,13 @@ class _Lanes:
             for name, session in self._sessions.items():
                 session.listeners.remove(self._turn.lines[name].append)
         for session in self._sessions.values():
-            for _ in session.judging():  # verdicts are at hand then
+            for _ in session.judging():  # caches the verdicts
                 with suppress(Cancelled):
                     yield self._done
         return self._turn
 
     def _row(self, row: Mapping[str, Command | None]) -> Parts[None]:
-        """A command in each lane."""
+        """Execute one command in each lane."""
         runs: dict[str, Parts[None]] = {}
         pace, steps = Pace(), 0
         for name, command in row.items():
@@ -114,7 +117,7 @@ class _Lanes:
         yield self._done
 
     def _run(self, runs: dict[str, Parts[None]], pace: Pace) -> Parts[None]:
-        """All runs have parts of the same size."""
+        """Advance all runs in batches of equal size."""
         steps = dict.fromkeys(runs, 0)
         while runs:
             begun = perf_counter()

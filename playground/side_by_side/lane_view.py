@@ -1,4 +1,4 @@
-"""One lane of a comparison as lines: each node in a line, who is served, and what is judged."""
+"""Renders one lane of a comparison: its availability, its verdicts and a line per node."""
 
 from __future__ import annotations
 
@@ -17,22 +17,24 @@ TAGS = {"reached": "good", "holds": "good", "open": "warn"}
 
 
 PICTURE = 6
-"""Rows that a picture may take from the nodes."""
+"""The maximum height of a lane's picture."""
 
 HEADS = "available? consistent?", "available? cons?", "avail cons"
 
 SHORT = 10
-"""Columns of a value that is read at a glance."""
+"""The maximum length of a value in a node's brief view."""
 
 NAME = 10
-"""Columns for the name of a side."""
+"""The width of a side's name."""
 
 
 def lane_lines(
     session: Session, before: State, past: Iterable[Seating] = (), columns: int = 80
 ) -> list[Line]:
-    """The present of a lane, what is judged first; what has changed since `before` is marked.
-    `past` tells who was served earlier."""
+    """Render a lane's current state, verdicts first, marking changes since `before`.
+
+    `past` holds the partition status after each earlier turn.
+    """
     seats = seating(session)
     clients = {seat.who: seat for seat in seats.clients}
     served = [*_served([*past, seats], columns - NAME)]
@@ -49,19 +51,19 @@ def lane_lines(
 
 
 def _briefly(view: NodeView) -> NodeView:
-    """Without the maps and logs, which a picture or the verdicts sum up."""
+    """Drop long values such as maps and logs, which the picture or the verdicts summarize."""
     return replace(view, rows=tuple(row for row in view.rows if len(row.now) <= SHORT))
 
 
 def _picture(session: Session, before: State, columns: int) -> list[Line]:
-    """The first one of the protocol, if it has room without being cut."""
+    """Draw the protocol's first picture, if it fits without truncation."""
     first = drawings(session, before, session.state)[:1]
     lines = [row for now, then in first for row in figure(now, then, columns)]
     return [*lines, ()] if 1 < len(lines) <= PICTURE and not is_cut(lines) else []
 
 
 def verdicts(session: Session) -> Iterator[Line]:
-    """Of the safety properties those that are violated, and how many hold; goals by their words."""
+    """Yield the violated properties, the verdicts of the goals, and how many properties hold."""
     words = session.verdicts()
     goals = {p.name for p in session.properties if p.kind == "eventually"}
     groups: dict[Word, list[str]] = {"violated": []}
@@ -79,7 +81,7 @@ def verdicts(session: Session) -> Iterator[Line]:
 
 
 def _served(seatings: Iterable[Seating], columns: int) -> Iterator[Line]:
-    """Consistent?  Available?  Before a cut, on each side of it, and after it."""
+    """Tabulate availability and consistency before a partition, on each side, and after it."""
     seatings = list(seatings)
     rows = phases(seatings)
     if not any(seat.available is not None for _, seat in rows):
@@ -102,7 +104,7 @@ def _yes(holds: bool | None, columns: int) -> Cell:
 
 
 def _node(view: NodeView, seat: Seat | None) -> Line:
-    """A client by what it has asked, any other node by what has changed in it."""
+    """Describe a client by its request, and any other node by its changes."""
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
     head = line(mark, (f"{view.pid} ", "name"))
     if seat is not None:
@@ -124,7 +126,7 @@ def _changes(view: NodeView) -> Line:
 
 
 def telling_fields(view: NodeView, tag: str = "dim") -> Line:
-    """The fields that say something: not those that are empty.  Their values are drawn as `tag`."""
+    """Return a node's non-empty fields, with their values styled by `tag`."""
     empty = ("-", "{}", "()", "0", '""', "false", "idle")
     cells: list[Cell] = []
     for row in view.rows:
@@ -134,14 +136,14 @@ def telling_fields(view: NodeView, tag: str = "dim") -> Line:
 
 
 def _asked(seat: Seat) -> Line:
-    """What a client has asked, and what came of it."""
+    """Describe a client's last request and its result."""
     told: Cell = ("⊘ waits", "bad") if seat.available is False else (visible(seat.answer), "good")
     wrong: Cell = (" ✗ not consistent", "bad") if seat.consistent is False else ("", "")
     return line((f"{visible(seat.asked)} → ", "code"), told, wrong)
 
 
 def lane_remark(session: Session) -> str:
-    """What is in flight, and what was done that the theory does not assume."""
+    """Return the number of messages in flight, and any broken assumptions."""
     outside = ", ".join(session.outside())
     return f"{len(session.state.flights)} in flight" + (
         f" · outside the model: {outside}" if outside else ""

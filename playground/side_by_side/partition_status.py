@@ -1,8 +1,8 @@
-"""Through a partition as the clients of a register see it: who is served, and who sees what is so.
+"""Availability and consistency as the clients of a register see them during a partition.
 
-*Available* is meant for one client or one side of a cut: nobody there waits for an answer.
-*Consistent* is, too: all writes, and what was read there, have an order that explains them (they
-are linearizable).  Reads elsewhere are left out, so it shows on which side somebody was told wrong.
+Both apply to one client or to one side. *Available* means that no client there is waiting for a
+reply. *Consistent* means that all writes, together with the reads made there, are linearizable.
+Reads elsewhere are ignored, which shows on which side a read was stale.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from playground.views.view import positional
 
 @dataclass(frozen=True)
 class Seat:
-    """A client, or all of one side (`asked` is "" then).
+    """The status of one client, or of a whole side (then `asked` is "").
 
-    side        counted from 0
-    asked       what it was asked last
-    answer      what it told last, of a read the value; "" while it waits
-    available   None if it is down; of a side if nobody there was asked
-    consistent  None if it has read nothing
+    side        the index of its side, from 0
+    asked       its last request
+    answer      its last reply (for a read, the value); "" while it waits
+    available   None for a client that is down, or a side without requests
+    consistent  None if it has completed no read
     """
 
     who: str
@@ -39,7 +39,7 @@ class Seat:
 
     @property
     def verdict(self) -> str:
-        """ "available, not consistent": what is known of it."""
+        """The status in words, such as "available, not consistent"."""
         known = (("available", self.available), ("consistent", self.consistent))
         words = [word if holds else f"not {word}" for word, holds in known if holds is not None]
         return ", ".join(words) or ("down" if self.asked else "not asked")
@@ -47,10 +47,13 @@ class Seat:
 
 @dataclass(frozen=True)
 class Seating:
-    """The sides of the cut, one if there is none, and what can be said of each and of its clients:
-    nothing if this is no register.  `agreed` tells whether the last reads agree, since all writes
-    have ended; None if there are too few to tell.  `told` is how often anybody asked or was told
-    something."""
+    """The sides of a partition (one if there is none) and, for a register, their status.
+
+    clients  the status of each client
+    totals   the status of each side
+    agreed   whether the last reads after all writes agree; None if there are too few
+    told     the number of invocations and responses so far
+    """
 
     sides: tuple[tuple[Pid, ...], ...]
     clients: tuple[Seat, ...] = ()
@@ -60,14 +63,15 @@ class Seating:
 
     @property
     def waiting(self) -> tuple[Pid, ...]:
-        """The clients that are not served."""
+        """The clients that are waiting for a reply."""
         return tuple(seat.who for seat in self.clients if seat.available is False)
 
 
 def phases(seatings: Iterable[Seating]) -> list[tuple[str, Seat]]:
-    """What could be said of everybody, or of each side, before a cut, while it lasted and after it:
-    each time when that came to an end, with a name for it.  As long as nobody has asked or was told
-    anything since a cut, there is nothing to say of it."""
+    """Return the named final status of each phase: before a partition, on each side, and after it.
+
+    A phase is omitted until it has seen an invocation or a response.
+    """
     ends: list[Seating] = []
     for now in seatings:
         if ends and ends[-1].sides == now.sides:
@@ -76,14 +80,14 @@ def phases(seatings: Iterable[Seating]) -> list[tuple[str, Seat]]:
             ends.append(now)
     found: list[tuple[str, Seat]] = []
     for number, end in enumerate(ends):
-        whole = "after" if number else "before" if len(ends) > 1 else "everybody"
+        whole = "after" if number else "before" if len(ends) > 1 else "overall"
         names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
         found += zip(names, end.totals, strict=True)
     return found
 
 
 def seating(session: Session) -> Seating:
-    """As it is now."""
+    """Return the current partition status of a session."""
     world = session.world
     parts = sides(world)
     sees = {observation for p in session.properties for observation in p.sees}
@@ -114,13 +118,12 @@ def seating(session: Session) -> Seating:
 
 
 def _available(last: Event, waits: bool, down: bool) -> bool | None:
-    """None if it is down, or was since it asked: then it waits for nothing."""
+    """Return whether a client is available, or None if it has crashed since its request."""
     return False if waits else None if down or isinstance(last, Input | Crashed) else True
 
 
 def _as_register(world: World) -> tuple[tuple[Pid, Event], ...]:
-    """What clients of a service asked and were told, if it is a register that they read and write;
-    else nothing."""
+    """Translate a service's operations into register reads and writes; () if it is no register."""
     if any(client.object != "register" for client in world.all(services.Client)):
         return ()
     told: tuple[tuple[Pid, Event], ...] = ()
@@ -152,8 +155,7 @@ def _told(last: Event) -> str:
 
 
 def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
-    """The parts into which cuts divide the nodes: those that can hear each other, directly or not,
-    are together."""
+    """Return the connected components of the network, counting only links that work both ways."""
     rest = list(world.rules.pids)
     parts = []
     while rest:
@@ -170,8 +172,7 @@ def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
 
 
 def consistent(history: History, readers: Collection[Pid]) -> bool | None:
-    """Have all writes and the reads of these an order that explains them?  None if they have read
-    nothing."""
+    """Check that all writes and these clients' reads are linearizable; None without any reads."""
     reads = {op for op in history if kinds.looks(op)}
     own = {op for op in reads if op.process in readers and op.result is not UNKNOWN}
     if not any(op.responded is not None for op in own):

@@ -1,4 +1,4 @@
-"""What all lanes of a comparison have come to, as one table for an audience."""
+"""The verdicts of all lanes of a comparison, as one table for an audience."""
 
 from __future__ import annotations
 
@@ -15,8 +15,10 @@ from playground.views.view import SIGNS
 
 
 class VerdictTable(NamedTuple):
-    """about   what the signs of a cell stand for; "" if they say it themselves
-    rows    each with its name, and a cell for each lane, in full and by its signs alone
+    """A table of verdicts with a column per lane.
+
+    about  the legend for the symbols in a cell; "" if they need none
+    rows   for each row its name, its cells in full, and its cells as symbols only
     """
 
     about: str
@@ -24,13 +26,12 @@ class VerdictTable(NamedTuple):
 
     @property
     def alike(self) -> bool:
-        """Is each verdict the same in all lanes?"""
+        """Whether every verdict is the same in all lanes."""
         return all(len({*cells}) == 1 for _, cells, _ in self.rows)
 
 
 def verdict_table(side_by_side: SideBySide) -> VerdictTable:
-    """Of registers who was served and told right, before a cut, on each side of it and after it; of
-    other protocols their goals, and what broke."""
+    """Tabulate a register's availability and consistency by phase, or else goals and violations."""
     past = side_by_side.rows
     seats = [phases(row.views[lane].seating for row in past) for lane in side_by_side.sessions]
     lanes = [{name: (seat.available, seat.consistent) for name, seat in lane} for lane in seats]
@@ -74,12 +75,12 @@ def availability_lines(side_by_side: SideBySide, columns: int) -> list[Line]:
 
 
 def _in_order(tables: Iterable[Mapping[str, object]]) -> list[str]:
-    """The names in any of them, once each."""
+    """Return the distinct keys of the tables, in order of appearance."""
     return [*dict.fromkeys(name for table in tables for name in table)]
 
 
 def _telling(session: Session) -> dict[str, Word]:
-    """Agreement, where there is any; goals; and whatever is violated."""
+    """Return the verdicts on agreement, on the goals, and on any violated property."""
     goals = {p.name for p in session.properties if p.kind == "eventually"}
     words = session.verdicts().items()
     return {n: w for n, w in words if n == "agreement" or n in goals or w == "violated"}

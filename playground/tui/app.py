@@ -1,4 +1,4 @@
-"""The app: from the menu to a session and back, and what happens when it has to end."""
+"""The Textual app, which switches between the menu, sessions, comparisons and courses."""
 
 from __future__ import annotations
 
@@ -82,24 +82,26 @@ class Playground(BaseApp):
         first: Callable[[], Screen[None]] | None = None,
         resuming: LongTask[Resumed] | None = None,
     ) -> None:
-        """Begins with this game, with these lanes, with the screen that `first` makes, or with the
-        menu, in front of which a session is resumed.  Raises BadInput for wishes that can't be
-        met."""
+        """Start with an open session, a comparison, the screen that `first` builds, or the menu.
+
+        `resuming` is a session to resume in front of the menu. Raises BadInput for an invalid
+        config.
+        """
         super().__init__(config)
         self.game = game
-        self._covered: list[OpenSession | None] = []  # by a lane or an example, each in turn
+        self._covered: list[OpenSession | None] = []  # sessions below a lane or an example
         self._lanes = lanes
         self._makes_first = first
-        self._lecturing = False  # in the last part of a course that was played
+        self._lecturing = False  # whether course parts open in lecture mode
         self._resuming = resuming
-        self._came_from_session = False  # to the menu
+        self._came_from_session = False  # whether the menu was opened from a session
 
     def on_mount(self) -> None:
         if self._resuming is not None:
             self._wait_for(self._resuming)
 
     async def on_event(self, event: events.Event) -> None:
-        """Whoever does something has seen enough of what was done before."""
+        """End any step animation on a key press or a click."""
         if self.game is not None and isinstance(event, events.Key | events.MouseDown):
             for screen in self.screen_stack:
                 if steps := getattr(screen, "steps", None):
@@ -107,17 +109,17 @@ class Playground(BaseApp):
         await super().on_event(event)
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:
-        """Whoever follows a lecture can only leave."""
+        """Allow only quitting on the audience screen."""
         return action in ("quit", "help_quit") or self.screen_stack[0].id != "audience"
 
     def on_unmount(self) -> None:
         self._close_covered()
 
     def get_default_screen(self) -> Screen[None]:
-        """An empty one below it would be made, styled and laid out, too."""
+        """Return the first screen. An empty default screen below it would slow down startup."""
         screen = self._first()
         self.stylesheet.read_all(screen.css_path)
-        screen._push_result_callback(screen, None)  # else another could never take its place
+        screen._push_result_callback(screen, None)  # or it could never be replaced
         return screen
 
     def _first(self) -> Screen[None]:
@@ -167,36 +169,36 @@ class Playground(BaseApp):
 
     @property
     def _shown(self) -> OpenSession | compare.Compare | course.CourseScreen | None:
-        """What may be a part of a course."""
+        """The session or screen that may be part of a course."""
         if self.game is not None:
             return self.game
         screen = self.screen_stack[0]
         return screen if isinstance(screen, compare.Compare | course.CourseScreen) else None
 
     def action_following(self) -> None:
-        """To what a course has after that which is on the screen."""
+        """Open the next part of the course."""
         shown = self._shown
         following = shown.following if shown is not None else None
         if following is None:
-            self.notify("nothing follows this", markup=False)
+            self.notify("there is no next lesson", markup=False)
         else:
             self._visit(following)
 
     def action_previous(self) -> None:
-        """To the part of the course before this one."""
+        """Open the previous part of the course."""
         shown = self._shown
         if shown is not None and shown.place is not None and shown.place.before is not None:
             self._visit(shown.place.before)
 
     def action_lecture(self) -> None:
-        """The scripts of a course open as lectures from now on, or no longer."""
+        """Toggle whether the scripts of a course open in lecture mode."""
         self._lecturing = not self._lecturing
         self.clear_notifications()
         how = "as lectures" if self._lecturing else "with all panes"
-        self.notify(f"the parts now open {how}", markup=False, timeout=2)
+        self.notify(f"lessons now open {how}", markup=False, timeout=2)
 
     def _visit(self, place: CoursePlace) -> None:
-        """This part of a course takes the place of all that is on the screen."""
+        """Replace all screens with a part of a course."""
         opened: OpenSession | None = None
         screen: Screen[None]
         part = None if place.file.implied else place
@@ -213,7 +215,7 @@ class Playground(BaseApp):
         except BadInput as error:
             self.notify(visible(str(error)), severity="error", markup=False)
             return
-        if not isinstance(self.screen, course.CourseScreen):  # a page comes between two others
+        if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
             self._lecturing = isinstance(self.screen, presenter.Presenter)
         self._close_game()
         self.game = opened
@@ -222,7 +224,7 @@ class Playground(BaseApp):
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
 
     def _put(self, screen: Screen[None]) -> None:
-        """In the place of all that is on the screen."""
+        """Replace all screens with this one."""
         self._close_covered()
         while len(self.screen_stack) > 1:
             self.pop_screen()
@@ -233,13 +235,13 @@ class Playground(BaseApp):
         self._put(play.Play(opened))
 
     def on_menu_left(self) -> None:
-        """Back to where the menu was called; from the first screen only quitting leads away."""
+        """Return to where the menu was opened. If it is the first screen, show how to quit."""
         if len(self.screen_stack) > 1:
             self.pop_screen()
         elif self._came_from_session:
             self._resume(last_left())
         elif "quit" not in host.current.hidden:
-            self.notify(f"{key_of('quit', MENU)} leaves", markup=False)
+            self.notify(f"{key_of('quit', MENU)} quits", markup=False)
 
     def _resume(self, resuming: LongTask[Resumed]) -> None:
         if long_run_screen.soon(resuming):
@@ -248,18 +250,18 @@ class Playground(BaseApp):
             self._wait_for(resuming)
 
     def _wait_for(self, resuming: LongTask[Resumed]) -> None:
-        """With a word of how far it is."""
+        """Resume a session behind a progress dialog."""
 
         def over(_: str | None) -> None:
             self.call_later(lambda: self._begin(game.OpenSession.resumed(resuming)))
 
-        esc = long_run_screen.stops(key_of("menu"), "leads back to the menu")
+        esc = long_run_screen.stops(key_of("menu"), "returns to the menu")
         self.push_screen(long_run_screen.LongRunScreen(resuming, esc), over)
 
     def on_compare_opened(self, event: compare.Compare.Opened) -> None:
-        """A lane gets the screen for itself; `menu` leads back to the others."""
+        """Open a lane as its own session; `menu` returns to the comparison."""
         lane = game.OpenSession.of_lane(event.title, event.session, event.past)
-        self._cover_with(lane, "the other lanes")
+        self._cover_with(lane, "the comparison")
 
     def action_explain(self, term: str) -> None:
         def chosen(action: str | None) -> None:
@@ -270,7 +272,7 @@ class Playground(BaseApp):
             self.push_screen(pick_screen.PickScreen(term, pages.term_page(term), 64), chosen)
 
     def action_example(self, name: str) -> None:
-        """The scenario that shows what a term means."""
+        """Open the scenario that illustrates a term."""
         if isinstance(self.screen, play.Play):
             self.screen.auto.pause()
             self.screen.show_title()
@@ -280,7 +282,7 @@ class Playground(BaseApp):
         self._covered.append(self.game)
         self.game = opened
         self.push_screen(play.Play(opened))
-        self.notify(f"{key_of('menu')} leads back to {below}", markup=False)
+        self.notify(f"{key_of('menu')} returns to {below}", markup=False)
 
     def _close_covered(self) -> None:
         while self._covered:
@@ -288,13 +290,14 @@ class Playground(BaseApp):
                 covered.close()
 
     def action_command_palette(self) -> None:
-        """Not over a form or a page: what it offers is done to the screen below."""
+        """Open the palette, except over a dialog, since its actions apply to the screen below."""
         if not self.screen.is_modal:
             super().action_command_palette()
 
     def action_menu(self) -> None:
-        """From a session to the menu, or to whatever else it was opened from; what is left of it
-        can be continued."""
+        """Leave the session for the menu, or for the screen that opened it. It can be resumed
+        later.
+        """
         if self._covered:
             self._close_game()
             self.game = self._covered.pop()
@@ -319,7 +322,7 @@ class Playground(BaseApp):
 
 
 def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None) -> str:
-    """The name that this has in the menu."""
+    """Return the name of the menu entry for a session or screen."""
     if shown is None:
         return ""
     if isinstance(shown, compare.Compare):
@@ -334,16 +337,15 @@ def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None)
 
 
 def last_left() -> LongTask[Resumed]:
-    """The session that is to be gone on with.  Raises BadInput."""
+    """Return a task that resumes the most recent session. Raises BadInput."""
     found = last_session.left()
     if found is None:
-        raise BadInput("there is no session to go on with")
+        raise BadInput("there is no session to resume")
     return journal.resuming(found.path)
 
 
 def side_by_side(name: str, until: int | None = None) -> SideBySide:
-    """A comparison after so many steps, by default where it wants to be opened.  Raises
-    BadInput."""
+    """Open a comparison after `until` steps (by default its `start`). Raises BadInput."""
     found = lanes.SideBySide(comparisons.find(name))
     for _ in islice(found.play(), found.comparison.start if until is None else until):
         pass

@@ -30,11 +30,11 @@ from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 
 YOUNG = 20_000
-"""So many new objects are made before the garbage collector looks through them.  By default it does
-so several times at each key."""
+"""The garbage collector's allocation threshold. The default would trigger it several times per key.
+"""
 
 SETTLING, BREATH = 0.5, 0.02
-"""Seconds after which the rest is loaded, and that keys have between two modules."""
+"""The delay in seconds before lazy modules are loaded, and the pause between two of them."""
 
 
 class BaseApp(TypedAhead, Notices):
@@ -52,7 +52,7 @@ class BaseApp(TypedAhead, Notices):
         self._begin_in(asked if asked in self.available_themes else liked)
 
     def _begin_in(self, theme: str) -> None:
-        """Setting `theme` would parse all style sheets twice."""
+        """Set the initial theme. Assigning `theme` would parse all style sheets twice."""
         self.set_reactive(App.theme, theme)
         self.stylesheet.set_variables(self.get_css_variables())
         dark = self.current_theme.dark
@@ -61,7 +61,7 @@ class BaseApp(TypedAhead, Notices):
         self._refresh_truecolor_filter(self.ansi_theme)
 
     def on_mount(self) -> None:
-        when_killed(self.exit)  # the terminal is given back
+        when_killed(self.exit)  # restores the terminal
         self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
         gc.set_threshold(YOUNG)
         self.set_timer(SETTLING, partial(self._settle, load()))
@@ -72,13 +72,12 @@ class BaseApp(TypedAhead, Notices):
     def _show_warning(
         self, message: Warning | str, category: type[Warning], *_: Any, **__: Any
     ) -> None:
-        """What is wrong with a protocol; warnings of other kinds are for those who write Python."""
+        """Show a warning about a protocol as a notification, and ignore Python's other warnings."""
         if category is UserWarning:
             self.notify(visible(str(message)), severity="warning", markup=False)
 
     def _settle(self, rest: Iterator[None]) -> None:
-        """Load the rest, between keys; what is there then stays, so the garbage collector need not
-        walk over it again and again."""
+        """Load lazy modules between key presses, then freeze the heap to spare the collector."""
         for _ in rest:
             self.set_timer(BREATH, partial(self._settle, rest))
             return
@@ -87,8 +86,11 @@ class BaseApp(TypedAhead, Notices):
         gc.freeze()
 
     def copy_to_clipboard(self, text: str) -> None:
-        """By the terminal (OSC 52), and by pyperclip if it is there, as not all terminals can.
-        By default tmux keeps from the terminal what programs say to it, so tmux is asked itself."""
+        """Copy through the terminal (OSC 52) and, as not all terminals support that, through
+        pyperclip.
+
+        tmux blocks OSC 52 by default, so its buffer is set directly.
+        """
         super().copy_to_clipboard(text)
         if self.is_headless:
             return
@@ -103,24 +105,24 @@ class BaseApp(TypedAhead, Notices):
         self.exit(0)
 
     def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
-        """What the registry has no action for: of Textual's own the theme and a picture."""
+        """Keep only Textual's theme and screenshot commands; the registry covers the rest."""
         kept = ("Theme", "Screenshot")
         return (c for c in super().get_system_commands(screen) if c.title in kept)
 
     @property
     def broken(self) -> bool:
-        """Did an exception end it?"""
+        """Whether an exception ended the app."""
         return self._exception is not None
 
     def _fatal_error(self) -> None:
-        """In place of a wall of locals: everything goes to a file, and a line to the terminal."""
+        """Write a crash report to a file instead of printing a traceback with locals."""
         if self.crash is None and self._exception is not None:
             self.crash = report(self._exception)
         self._close_messages_no_wait()
 
 
 def report(error: BaseException) -> Path | None:
-    """Writes down an exception; None if that is not possible."""
+    """Write an exception to a crash report. Return its path, or None if it cannot be written."""
     folder = user_log_path("playground", appauthor=False)
     path = folder / f"crash-{datetime.now():%Y%m%d-%H%M%S}.txt"
     try:

@@ -1,4 +1,4 @@
-"""What a signal to end does to the app."""
+"""Handles the signals that terminate the app."""
 
 from __future__ import annotations
 
@@ -12,22 +12,22 @@ from contextvars import copy_context
 from threading import Timer
 
 GRACE = 3.0
-"""Seconds in which a killed app may end by itself."""
+"""The time in seconds that the app has to exit cleanly after a signal."""
 
 
 def when_killed(leave: Callable[[int], object]) -> None:
-    """Have `leave` called in the running loop, with the exit status, when the app is told to end.
+    """Call `leave` with the exit status in the running loop on SIGTERM or SIGHUP.
 
-    The loop may be stuck: Textual waits for ever to write to a terminal that is gone.  So the
-    signal does not come by way of the loop, as asyncio's would, and after a while there is no more
-    waiting.  What was played stands in the journal by then.
+    The loop may be stuck, since Textual blocks forever on writes to a closed terminal. The handler
+    therefore bypasses asyncio and forces an exit after GRACE. The journal is already on disk by
+    then.
     """
     if sys.platform == "win32":
         return
     loop, context = asyncio.get_running_loop(), copy_context()
 
     def end(number: int, _frame: object) -> None:
-        with suppress(RuntimeError):  # it is over
+        with suppress(RuntimeError):  # the loop is closed
             loop.call_soon_threadsafe(leave, 128 + number, context=context)
         last = Timer(GRACE, os._exit, (128 + number,))
         last.daemon = True

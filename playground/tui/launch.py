@@ -32,7 +32,7 @@ else:
 Follower = Literal["notes", "audience"]
 
 BUG = 3
-"""Exit status after a bug of ours."""
+"""The exit status after an internal error."""
 
 
 def run(
@@ -42,13 +42,16 @@ def run(
     follow: Follower | None = None,
     setup: dict[str, Any] | None = None,
 ) -> int:
-    """Opens the screen, after the step `until` of the script, or what follows a lecture elsewhere;
-    returns the exit status.  Raises BadInput before it is open."""
+    """Run the app and return its exit status. Raises BadInput before the screen opens.
+
+    `until` is the script step at which to open. `follow` shows a lecture that runs in another
+    terminal.
+    """
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):  # terminals show UTF-8, whatever the locale says
             stream.reconfigure(encoding="utf-8")
     config = config_file.load()
-    keymap(config)  # before a journal is begun
+    keymap(config)  # validate before a journal is created
     themes()
     name = scenario_or_protocol
     if name and comparisons.exists(name):
@@ -69,15 +72,17 @@ def run(
     if app.game is not None:
         app.game.close()
     if app.broken:
-        where = f"the details are in {app.crash}" if app.crash else "it could not be written down"
-        further = " `playground --resume` goes on." if app.game is not None else ""
-        sys.stderr.write(f"playground: a bug ended the screen; {where}.{further}\n")
+        where = (
+            f"the details are in {app.crash}" if app.crash else "no crash report could be written"
+        )
+        further = " `playground --resume` continues the run." if app.game is not None else ""
+        sys.stderr.write(f"playground: internal error; {where}.{further}\n")
         return BUG
     return status or 0
 
 
 def _resumed(resuming: LongTask[Resumed], config: Config) -> Playground:
-    """With this session on it, or with a word of how far it is."""
+    """Return an app with the resumed session, or with a progress dialog if resuming is slow."""
     if long_run_screen.soon(resuming):
         return Playground(game=game.OpenSession.resumed(resuming), config=config)
     return Playground(resuming=resuming, config=config)

@@ -1,7 +1,7 @@
-"""Modules that the first screen can do without.
+"""Lazy imports of modules that the first screen does not need.
 
-They are loaded when something of them is asked for, or when nobody has pressed a key for a moment:
-whoever opens the screen need not wait for forms, searches and the lecture.
+They load on first use or shortly after startup, so that forms, searches and lectures do not delay
+the first frame.
 """
 
 from __future__ import annotations
@@ -15,20 +15,20 @@ _waiting: dict[str, None] = {}
 
 
 class _Later(ModuleType):
-    """Stands for the module of its name."""
+    """A proxy that imports the module of its name on first use."""
 
     def __getattr__(self, name: str) -> Any:
         return getattr(import_module(self.__name__), name)
 
 
 def later(name: str) -> ModuleType:
-    """The module of this name, which is loaded when something of it is asked for."""
+    """Return a proxy that imports the named module on first use."""
     _waiting[name] = None
     return _Later(name)
 
 
 def load() -> Iterator[None]:
-    """Load what is still to be loaded, a module at a time."""
+    """Import the remaining lazy modules, yielding after each."""
     while _waiting:
         import_module(_waiting.popitem()[0])
         yield

@@ -1,4 +1,4 @@
-"""Notices that neither pile up nor leave traces."""
+"""Notifications that are deduplicated and leave no artefacts on the screen."""
 
 from __future__ import annotations
 
@@ -9,17 +9,19 @@ from textual.app import App
 from textual.notifications import Notification
 
 MOMENT = 0.02
-"""Seconds that Textual needs to take a notice down."""
+"""The time in seconds that Textual needs to remove a notification."""
 
 
 class Notices(App[int]):
     def __init__(self) -> None:
         super().__init__()
-        self._noticed: dict[str, float] = {}  # until when each notice is up
+        self._noticed: dict[str, float] = {}  # when each notification expires
 
     def notify(self, message: str, *, timeout: float | None = None, **how: Any) -> None:
-        """One that is up already is not put up again.  Those that fill a small screen leave their
-        traces when they go: Textual does not redraw what was below them."""
+        """Show a notification unless it is already visible.
+
+        Redraw after it expires, because Textual does not repaint what it covered on a small screen.
+        """
         gone = self.NOTIFICATION_TIMEOUT if timeout is None else timeout
         now = monotonic()
         self._noticed = {text: end for text, end in self._noticed.items() if end > now}
@@ -30,13 +32,13 @@ class Notices(App[int]):
         self.set_timer(gone + MOMENT, self._redraw)
 
     def _unnotify(self, notification: Notification, refresh: bool = True) -> None:
-        """It was clicked away, or its time is over: then it may come again."""
+        """Forget a dismissed or expired notification, so that it can be shown again."""
         super()._unnotify(notification, refresh)
         self._noticed.pop(notification.message, None)
         self.set_timer(MOMENT, self._redraw)
 
     def clear_notifications(self) -> None:
-        """Those that are up; what they say may be said again."""
+        """Remove all notifications, so that they can be shown again."""
         self._noticed.clear()
         super().clear_notifications()
 

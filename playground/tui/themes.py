@@ -1,5 +1,4 @@
-"""Two themes of our own: one accent, for what has just happened; all else is calm.  And those of
-the user."""
+"""The two built-in themes, whose only accent marks the latest change, and the user's themes."""
 
 from __future__ import annotations
 
@@ -46,19 +45,19 @@ THEMES = (
 )
 
 SIGNS = ("secondary", "accent", "warning", "error", "success")
-"""Colours that say something, so that no two should be alike."""
+"""The colours that carry meaning, and so must all differ."""
 
 GROUND = ("foreground", "background", "surface", "panel")
-"""Those that go together."""
+"""The colours that must match each other."""
 
 
 def themes() -> list[Theme]:
-    """Ours and the user's.  Raises BadInput for a file that makes no theme, with the place."""
+    """Return the built-in and the user's themes. Raises BadInput for an invalid theme file."""
     return [*THEMES, *(_theme(path, found) for path, found in theme_files().items())]
 
 
 def wanted(config: Config, available: list[str]) -> str:
-    """The theme that the user likes.  Raises BadInput if there is none of that name."""
+    """Return the name of the configured theme. Raises BadInput if it does not exist."""
     if config.theme and config.theme not in available:
         raise wrong(unknown("theme", config.theme, available), "theme")
     return config.theme or DEFAULT
@@ -71,7 +70,7 @@ def _theme(path: Path, found: ThemeFile) -> Theme:
             try:
                 Color.parse(value)
             except ColorParseError:
-                why = f"{key}: {value!r} is not a colour, such as '#7aa2d8' or 'orange'"
+                why = f"{key}: {value!r} is not a colour; use one such as '#7aa2d8' or 'orange'"
                 raise wrong(why, key, path=path) from None
     dark, light = THEMES
     ours = dark if found.dark else light

@@ -1,8 +1,7 @@
-"""Keys take effect one after the other, also those that come faster than the screen can follow.
+"""Processes keys strictly in order, even when they arrive faster than the screen can respond.
 
-Textual sends a key to what has the focus when the key is read.  Of `:drop m8`, typed at once or on
-a slow line that brings keys in bunches, the `d` is read before the line that `:` opens has the
-focus: the pane that still has it would take it for a wish to duplicate.
+Textual sends a key to the widget that has focus when the key is read. If `:drop m8` arrives in one
+burst, `d` is read before the command line has focus, and the queue would duplicate a message.
 """
 
 from __future__ import annotations
@@ -19,15 +18,17 @@ from textual.message_pump import MessagePump
 from playground.tui.keys.layouts import meant
 
 PATIENCE = 1.0
-"""Seconds after which one key no longer waits for another: who should tell may have been closed."""
+"""The timeout in seconds for a key's effects; the widget that should report them may have closed.
+"""
 
 SOON = 0.05
-"""Seconds after which it is asked whether all is done, unless another key asks before that: so that
-what a key does is on the screen first."""
+"""The delay in seconds before checking whether a key has been handled, so that its effect is drawn
+first. Another key press triggers the check at once.
+"""
 
 
 class TypedAhead(App[int]):
-    """Holds a key back until all that the one before it has led to is done."""
+    """Holds each key back until all effects of the previous key have been handled."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -60,7 +61,7 @@ class TypedAhead(App[int]):
             self._be_patient()
 
     def _ask(self) -> None:
-        """Is all done?"""
+        """Start checking whether the last key has been fully handled."""
         if self._asking is not None:
             self._asking.cancel()
             self._asking = None
@@ -71,22 +72,23 @@ class TypedAhead(App[int]):
         asyncio.get_running_loop().call_later(PATIENCE, late)
 
     def _way(self) -> Iterator[MessagePump]:
-        """Where the key went; then what it has made these send to each other; and then the screen
-        that it may have opened."""
+        """Yield the key's receivers twice, to flush their messages to each other, then any new
+        screen.
+        """
         yield from self._above
         yield from self._above
         yield self.screen
         yield self
 
     def _follow(self, way: Iterator[MessagePump], turn: int) -> None:
-        """Each of them passes it on when it has done what it was sent before."""
+        """Pass a marker through each message queue, behind the messages already in it."""
         for place in way:
             if place.call_later(self._follow, way, turn):
                 return
         self.call_later(self._next, turn)
 
     async def _next(self, turn: int) -> None:
-        """What that key has led to is done, or it has had its time."""
+        """Take the next key, once the previous one has been handled or has timed out."""
         if turn != self._turn:
             return
         self._under_way = False

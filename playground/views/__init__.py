@@ -1,1 +1,1 @@
-"""A moment as rows, lanes, previews and diagrams, as data that any shell can draw."""
+"""Views of a session as rows, lanes, previews and diagrams, independent of any terminal library."""

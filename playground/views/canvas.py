@@ -1,4 +1,4 @@
-"""The lanes of the space-time diagram, and a row on which signs and arrows are drawn."""
+"""The lanes of the space-time diagram, and a row on which symbols and arrows are drawn."""
 
 from __future__ import annotations
 
@@ -13,8 +13,9 @@ from playground.views.view import say
 
 
 class Lanes(Record):
-    """Where the lanes stand: `pitch` columns apart, after the numbers of the steps.  What is told
-    beside them begins in one column, or, where that is `tight`, as soon as a row has room for it.
+    """The positions of the lanes: `pitch` columns apart, to the right of the step numbers.
+
+    Notes start in a fixed column or, if the layout is `tight`, right after a row's last symbol.
     """
 
     pids: tuple[Pid, ...]
@@ -24,8 +25,10 @@ class Lanes(Record):
 
     @classmethod
     def fit(cls, pids: Sequence[Pid], columns: int, last: int = 0) -> Lanes:
-        """As wide as is good to read; the notes beside them get at least a third, unless there are
-        very many nodes.  `last` is the last step."""
+        """Choose a readable pitch for a diagram whose last step is `last`.
+
+        Notes get at least a third of the width, unless there are very many nodes.
+        """
         digits = max(len(str(last)), 4)
         room = columns - digits - 3
         pitch = min(max((room * 2 // 3) // max(len(pids), 1), GOOD_PITCH), 14)
@@ -35,7 +38,7 @@ class Lanes(Record):
 
     @property
     def left(self) -> int:
-        """Columns before the first lane."""
+        """The number of columns before the first lane."""
         return self.digits + 3
 
     def x(self, pid: Pid) -> int:
@@ -47,28 +50,28 @@ class Lanes(Record):
 
     @property
     def narrow(self) -> bool:
-        """Is there no room for words between the lanes?"""
+        """Whether the lanes are too close for words to fit between them."""
         return self.pitch < 10
 
     def holds(self, word: str) -> bool:
-        """Is there room for it beside a lane, or on an arrow?"""
+        """Return whether a word fits beside a lane or on an arrow."""
         return width(word) <= self.pitch - 3
 
     def head(self) -> Line:
-        """The names of the nodes over their lanes."""
+        """Return the header row, with each node's name above its lane."""
         names = "".join(pad(pad(pid, self.pitch - 1), self.pitch) for pid in self.pids)
         return line(" " * self.left, (names, "name"))
 
 
 LEAST_PITCH, GOOD_PITCH = 4, 6
-"""Columns between the lanes of very many nodes, and those that have room for a message's id."""
+"""The minimum distance between lanes, and the distance at which a message id fits."""
 
 LEAST_NOTE, GOOD_NOTE = 24, 32
-"""Columns beside the lanes that they give way to, and that are enough for most notes."""
+"""The minimum width of the notes, and a width that is enough for most notes."""
 
 
 def crash_sign(pid: Pid, down: frozenset[Pid]) -> str:
-    """It may crash only in the middle of its next step."""
+    """Return the symbol for a crash that has happened, or is due during the node's next step."""
     return "✖" if pid in down else "✂"
 
 
@@ -84,7 +87,7 @@ class Canvas:
             self.put(lanes.x(pid), "┊" if pid in down else "│", "dim")
 
     def draw(self, event: StepRecord, tag: str, shaft: str = "─") -> None:
-        """`shaft` is what the arrow of a message is made of."""
+        """Draw a step. `shaft` is the character for the shaft of a message's arrow."""
         match event.action:
             case "deliver" if event.src and event.dst:
                 head = self._ran(event.dst, "○" if event.unheard else "●")
@@ -114,16 +117,16 @@ class Canvas:
                 self._band(band, tag if band == "┄" else "warn")
 
     def _ran(self, pid: Pid, sign: str) -> str:
-        """The sign of a node that ran, unless it has crashed in the middle of that."""
+        """Return `sign` for a node that took a step, or the crash symbol if it crashed in it."""
         return "✖" if pid in self._down else sign
 
     @property
     def drawn(self) -> int:
-        """Columns up to the last sign, and a blank."""
+        """The width up to the last symbol, plus one space."""
         return len("".join(self.chars).rstrip()) + 1
 
     def cells(self, future: bool, columns: int | None = None) -> list[Cell]:
-        """So many columns of it; all, if that is not said."""
+        """Return the first `columns` columns of the row (by default, all of them)."""
         tags = ["dim"] * len(self.tags) if future else self.tags
         return merged([*zip(self.chars, tags, strict=True)][:columns])
 
@@ -134,7 +137,7 @@ class Canvas:
                 self.tags[x + i] = tag
 
     def _mark(self, pid: Pid, sign: str, text: str, tag: str) -> None:
-        """A sign on a lane, and a word beside it, if it has room before the next lane."""
+        """Draw a symbol on a lane, with `text` beside it if that fits before the next lane."""
         x = self.lanes.x(pid)
         self.put(x, sign, tag)
         if not self.lanes.narrow or self.lanes.holds(text):
@@ -142,7 +145,7 @@ class Canvas:
             self.put(x + 2, text if width(text) == len(text) else "…", tag)
 
     def _arrow(self, src: Pid, dst: Pid, name: str, head: str, tag: str, shaft: str = "─") -> None:
-        """From lane to lane; what is lost ends half-way."""
+        """Draw an arrow between two lanes. The arrow of a lost message stops short."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         if a == b:
             self._mark(dst, head, name, tag)
@@ -167,7 +170,7 @@ class Canvas:
         self.put(b - gap - len(label) if right else b + gap, label, tag)
 
     def _link(self, src: Pid, dst: Pid, char: str) -> None:
-        """One link in one direction: a band from lane to lane, which a head ends."""
+        """Draw a directed link as a band with an arrowhead."""
         a, b = self.lanes.x(src), self.lanes.x(dst)
         for x in range(min(a, b) + 1, max(a, b)):
             crossing = "╪" if char == "═" else "┼"

@@ -1,4 +1,4 @@
-"""The cluster at a glance: who leads, who is cut off, what travels, and how requests ended."""
+"""The cluster view: leaders, partitions, messages in flight and the outcomes of requests."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from playground.views.requests import request_lines
 from playground.views.view import NodeView, refuses
 
 COUNTED = 500
-"""Messages in flight that are classified; a longer queue would slow down every key."""
+"""The most messages in flight to classify; more would slow down every key press."""
 
 MAP_ROWS = 6
-"""Rows below which the nodes are listed instead of drawn."""
+"""The height below which the nodes are listed instead of drawn."""
 
 USUAL_REQUESTS = 5
-"""Requests that take precedence over arrows."""
+"""The number of requests that take precedence over arrows."""
 
 
 class Cluster(NamedTuple):
@@ -38,7 +38,7 @@ class Cluster(NamedTuple):
 def cluster(
     state: State, views: Sequence[NodeView], columns: int, rows: int, selected: int | None = None
 ) -> Cluster:
-    """Draw the cluster in at most so many columns and rows, marking the `selected` message."""
+    """Draw the cluster within `columns` and `rows`, marking the `selected` message."""
     partition = partition_of(state.world)
     sides, labels = _sides(partition, state.world.rules.pids)
     badges = {view.pid: badge(view) for view in views}
@@ -64,7 +64,7 @@ def cluster(
 
 
 def _sides(partition: Partition, pids: Sequence[Pid]) -> tuple[list[list[Pid]], list[str]]:
-    """Return the nodes and the label of each side.  Bridges stand with the largest side."""
+    """Return the nodes and the label of each side. Bridges are placed with the largest side."""
     largest = max(partition.sides, key=lambda side: (not partition.name_of(side), len(side)))
     members = [{*side, *(partition.bridges if side is largest else ())} for side in partition.sides]
     sides = [[pid for pid in pids if pid in side] for side in members]
@@ -82,7 +82,7 @@ def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage],
     """Return the messages that can travel, oldest first, and counts of all messages."""
     world, total = state.world, len(state.flights)
     keys = set(islice(state.flights, COUNTED))
-    if total > COUNTED:  # messages pile up at a cut; those that travel are the recent ones
+    if total > COUNTED:  # messages pile up at a partition; those that travel are the recent ones
         recent = (*range(state.keys - COUNTED // 10, state.keys), selected)
         keys = {key for key in recent if key is not None and key in state.flights}
     travelling, waiting = [], Counter[str]()
@@ -94,7 +94,7 @@ def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage],
         elif envelope.dst in world.down:
             waiting["to crashed nodes"] += 1
         elif (envelope.src, envelope.dst) in world.cuts:
-            waiting["held at the cut"] += 1
+            waiting["held by the partition"] += 1
         else:
             travelling.append(flight)
     if total > COUNTED:
@@ -124,7 +124,7 @@ def _multicasts(
     return found
 
 
-# ---- as a list, for many nodes or little room
+# ---- the list layout, for many nodes or little space
 
 
 def _listed(

@@ -17,10 +17,10 @@ WALL: Cell = ("┃", "bad")
 BOX = ("╭─╮", "│ │", "│ │", "│ │", "╰─╯")
 
 MIN_COLUMN = 8
-"""Columns of a node on the map."""
+"""The minimum width of a node on the map."""
 
 BOXED_ROWS = 15
-"""Rows from which each node gets a box."""
+"""The minimum height at which each node gets a box."""
 
 
 class Row(NamedTuple):
@@ -83,7 +83,7 @@ class ClusterMap:
         self._walls = [self._spans[side[-1]].stop for side in sides[:-1]]
 
     def nodes(self, rows: int, moved: Iterable[Pid]) -> list[Row]:
-        """Draw names and statuses for a view of so many rows."""
+        """Draw the names and statuses of the nodes for a view that is `rows` high."""
         boxed = rows >= BOXED_ROWS and self._boxes_fit
         grid = [self._blank() for _ in range(3 + 2 * boxed)]
         for pid, span in self._spans.items():

@@ -1,16 +1,15 @@
-"""The space-time diagram as text: a lane per node, a row per step, time goes down.
+"""The space-time diagram as text: one lane per node, one row per step, with time going down.
 
-An arrow is drawn on the row of its arrival and names its message; the row of a step that sends
-lists what it sends.
+A message's arrow is drawn on the row of its delivery. The row of the sending step lists it.
 
     ╌  a message that others have overtaken
-    ●  the node that ran       ×  a message lost       ┊  a lane that is down
-    ✖  a crash                 ▲  a recovery           ═  a cut, across the lanes
-    ✂  a crash to come, in the middle of a step
+    ●  the node that ran       ×  a lost message       ┊  a node that is down
+    ✖  a crash                 ▲  a recovery           ═  a partition, across the lanes
+    ✂  a crash that is due in the middle of the next step
     ‶  a duplicate             !  a forgery            ~  an edit
-    ☠  corrupt                 ◌  a belief, or a clock that is set
-    ║  a link is cut
-    ┄  a round is over, or time has passed
+    ☠  a node turns Byzantine  ◌  a failure detector's output, or a clock change
+    ║  some link is cut
+    ┄  a round has ended, or time has passed
 """
 
 from __future__ import annotations
@@ -38,24 +37,25 @@ from playground.views.canvas import Canvas, Lanes
 from playground.views.view import at_once, refuses, say
 
 PATIENCE = 40
-"""How many steps are looked through for a message that has overtaken another."""
+"""The number of steps to scan for a message that has overtaken another."""
 
 CHUNK = 48
-"""How many steps are told at once."""
+"""The number of steps to replay on either side of a requested one."""
 
 COUNTED = 5_000
-"""How many steps have vector clocks: they are counted from the start."""
+"""The number of steps that have vector clocks, which must be computed from the start of the run."""
 
 KEPT = 20_000
-"""How many told steps are kept at hand."""
+"""The maximum number of cached steps."""
 
 
 class DiagramStep(NamedTuple):
-    """A step, who was down after it, the step that sent what it is about, if any, and whether a
-    link was cut after it; `late` tells that the receiver had got a message meanwhile that was sent
-    after this one, or that its round had ended.
+    """A step with the context that the diagram needs.
 
-    Messages that were sent on starting have the cause 0.
+    down   the nodes that were down after the step
+    cause  the step that sent its message, if any; 0 for messages sent at startup
+    cut    whether any link was cut after the step
+    late   whether a later message to the same receiver overtook this one, or its round had ended
     """
 
     event: StepRecord
@@ -66,23 +66,25 @@ class DiagramStep(NamedTuple):
 
 
 class StepLog:
-    """The steps of the line where a session is, told on demand.  What was told of a step of a
-    branch stays true, unless it is taken back."""
+    """The steps of a session's current branch, computed on demand.
+
+    A cached step stays valid unless the history is rolled back.
+    """
 
     def __init__(self, session: Session) -> None:
         self._session = session
         self._told: dict[tuple[Branch, int], DiagramStep] = {}
-        self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # as told, and as drawn
+        self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # without and with `late`
         self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
         self._taken_back = session.history.taken_back
         self._counted: tuple[Branch, Vectors] | None = None
 
     def __len__(self) -> int:
-        """The number of the last step of this line, also when we have gone back."""
+        """Return the number of the branch's last step, even if it has been undone."""
         return self._session.history.branch.tip
 
     def __getitem__(self, step: int) -> DiagramStep:
-        """Step `step`, from 1."""
+        """Return a step by its number, counted from 1."""
         self._forget()
         branch = self._session.history.branch
         key = branch.owner(step), step
@@ -91,7 +93,7 @@ class StepLog:
         return self._told[key]
 
     def row(self, step: int) -> DiagramStep:
-        """The same, with what the steps before it say of it."""
+        """Return a step with its `late` flag, which depends on the preceding steps."""
         moment = self[step]
         known = self._rows.get(step)
         if known is None or known[0] is not moment:
@@ -121,7 +123,7 @@ class StepLog:
         )
 
     def _forget(self) -> None:
-        """What was told while something was under way that could not be done in the end."""
+        """Clear the caches if a failed command has rolled the history back."""
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
             self._told.clear()
@@ -154,7 +156,7 @@ class StepLog:
             before = result.state
 
     def _cause(self, before: State, deed: SessionAction) -> int | None:
-        """The step that put on its way what a step is about."""
+        """Return the step that sent the message on which an action operates."""
         match deed:
             case MessageAction(_, key) | EditInFlight(key):
                 flight = before.flights.get(key)
@@ -165,21 +167,27 @@ class StepLog:
         return None
 
     def _sent(self, flight: InFlightMessage) -> int:
-        """The step of its sender; who crashes in the middle of a step, that all take, ends it only
-        for itself."""
+        """Return the step that sent a message.
+
+        A crash during a step that all nodes take, such as a tick, cuts it short only for the
+        crashed node.
+        """
         deed = self._session.history.deed(flight.step) if flight.step else None
         cut_short = isinstance(deed, CrashInStep) and deed.pid != flight.envelope.src
         return flight.step - cut_short
 
     def orders(self, here: int, steps: range) -> dict[int, Order]:
-        """How these steps stand to step `here`, whose causes are its past."""
+        """Return the causal order of each of `steps` relative to step `here`."""
         first, last = min(here, steps[0]), max(here, steps[-1])
         told = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
         return orders(told, here, self._session.world.rules.pids)
 
     def along(self, step: int, by: int) -> int | None:
-        """The other end of an arrow: with -1 the step that sent what this one is about, with 1 the
-        first one about something that this one sent.  None if there is none."""
+        """Return the step at the other end of an arrow, or None.
+
+        With `by` = -1, that is the step that sent this step's message. With 1, it is the first step
+        that acts on a message sent by this step.
+        """
         if by < 0:
             return self[step].cause or None
         history = self._session.history
@@ -200,7 +208,7 @@ class StepLog:
         return None
 
     def clock(self, step: int) -> Vector | None:
-        """The vector clock of a step; None after COUNTED of them."""
+        """Return the vector clock of a step, or None beyond the first COUNTED steps."""
         if step > COUNTED:
             return None
         self._forget()
@@ -221,7 +229,7 @@ ORDERS: dict[Order, tuple[str, str]] = {
     "concurrent": ("·", "dim"),
     "none": (" ", ""),
 }
-"""The sign beside a step for how it stands to the chosen one."""
+"""The symbol that shows a step's causal order relative to the selected step."""
 
 
 NOW: Cell = ("  ◀ now", "now")
@@ -235,9 +243,11 @@ def diagram_line(
     clock: Vector | None = None,
     columns: int = 1_000,
 ) -> Line:
-    """The row of one step; `now` is the step where the session is, `order` how this step stands to
-    the chosen one, and `clock` is shown if it is given, unless no process took part.  What can't be
-    read of it in so many columns is told by an ellipsis."""
+    """Return the row of one step, truncated to `columns` with an ellipsis.
+
+    `now` is the session's current step, and `order` is this step's causal order relative to the
+    selected one. `clock` is shown if given, unless no process took part in the step.
+    """
     event = moment.event
     here, future = event.n == now, event.n > now
     number = line(
@@ -254,7 +264,10 @@ def diagram_line(
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
     if event.src and event.id and not lanes.holds(event.id):
         note = f"{event.id} {note[0]}", note[1]
-    alarms = [*(f"✗ {n}" for n, _ in event.broken), *(f"outside: {w}" for w in event.outside)]
+    alarms = [
+        *(f"✗ {n}" for n, _ in event.broken),
+        *(f"outside the model: {w}" for w in event.outside),
+    ]
     alarm: list[Cell] = [(" · ".join(alarms), "bad"), (" · ", "dim")] if alarms else []
     shown = clock is not None and any(clock)
     vector: Cell = (f"[{' '.join(map(str, clock or ()))}] " if shown else "", "code")
@@ -267,13 +280,13 @@ def diagram_line(
 
 
 def _whole_parts(note: str, columns: int) -> str:
-    """Without the list of what was sent, if only its first letters would be left."""
+    """Drop the list of sent messages from a note if it would be truncated."""
     rest, _, last = note.rpartition(" · ")
     return rest if rest and last.startswith("sends ") and width(note) > columns else note
 
 
 def _gutter(moment: DiagramStep) -> Cell:
-    """A rule beside the lanes, from the row of a cut to the row where the last link is mended."""
+    """Return the margin rule, which runs from a partition until the last link heals."""
     action = moment.event.action
     if moment.cut:
         return "╠" if action in ("cut", "heal") else "║", "warn"
@@ -281,19 +294,19 @@ def _gutter(moment: DiagramStep) -> Cell:
 
 
 def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
-    """What the row says beside the lanes, also what has no room on them."""
+    """Return the note beside a step's row, including any text that does not fit on the lanes."""
     parts = [event.note] if event.note else []
     if event.what is not None and event.src is not None:
         parts.insert(1 if event.discarded else 0, say(event.what))
     if event.action == "forge":
-        parts[:0] = [] if event.outside else ["forged"]  # else that is told with what it left
+        parts[:0] = [] if event.outside else ["forged"]  # the broken assumption says so
     elif event.action in ("ask", "fire", "choose"):
         missing = lanes is not None and event.what is not None and not lanes.holds(say(event.what))
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
         parts.insert(0, event.command)
     for who, told in at_once((pid, say(output)) for pid, output in event.told):
-        own = lanes is not None and who == event.pid  # the row shows whose it is
+        own = lanes is not None and who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
         parts.append(f"★ {told}" if own else f"{who} {verb} {told}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):

@@ -1,4 +1,4 @@
-"""What the conditions of a handler came to: "(1,p1) >= (1,p2)  is false"."""
+"""Explains the conditions of a handler with their values: "(1,p1) >= (1,p2)  is false"."""
 
 from __future__ import annotations
 
@@ -18,30 +18,29 @@ from playground.text.styled_text import short
 from playground.values import Map, Record
 
 RISKY = (ast.Await, ast.Yield, ast.YieldFrom, ast.NamedExpr)
-"""What can't be looked at twice without anything else happening."""
+"""Expressions that cannot be evaluated a second time without side effects."""
 
 LONGEST = 24
-"""Columns of a value in a condition."""
+"""The maximum width of a value in a condition."""
 
 WHOLE = 56
-"""Columns of a condition with its values, beyond which nobody reads them."""
+"""The maximum width of a condition with its values filled in."""
 
 
 class GuardResult(NamedTuple):
-    """What a condition comes to, and with which value of a name it would come to the opposite, if
-    that is so simple."""
+    """The explanation of a condition and, for an equality, the value that each name needs."""
 
     said: str = ""
     wants: Mapping[str, Any] = Map()
 
 
 class Guard(Record):
-    """A condition, how it is told, and what stands in that for a value, with the value's code.
+    """A condition, with a template that explains it and the code that fills each placeholder.
 
-    parts    of `a and b`, or of `a or b`
-    rows     lines of source that it has
-    settles  what one of these has to be so that the others do not matter
-    equals   of `name == other`, or `!=`: the name, and the code of the other side
+    parts    the operands of `a and b` or `a or b`
+    rows     the number of source lines
+    settles  the value of an operand that short-circuits the rest
+    equals   for `name == other` or `!=`: the name, and the code of the other side
     """
 
     whole: CodeType
@@ -54,7 +53,7 @@ class Guard(Record):
     equals: tuple[tuple[str, CodeType], ...] = ()
 
     def look(self, frame: FrameType) -> GuardResult:
-        """With the values that it has there; nothing is said if it has none."""
+        """Evaluate and explain the condition in a frame. The result is empty if that fails."""
         names = _aside(frame)
         try:
             part = self.decisive(names)
@@ -70,7 +69,7 @@ class Guard(Record):
         return GuardResult(f"{told}  is {true}".strip(), wants)
 
     def decisive(self, names: dict[str, Any]) -> Guard:
-        """Itself, or the first of its parts that settles it."""
+        """Return the first operand that short-circuits the condition, or the condition itself."""
         for part in self.parts:
             if bool(eval(part.whole, names)) is self.settles:
                 return part.decisive(names)
@@ -99,7 +98,7 @@ def _aside(frame: FrameType) -> dict[str, Any]:
 
 
 def _short(value: object) -> str:
-    """Also of a list or a set that a method has just made."""
+    """Format a value briefly, including a local list, set or dict."""
     match value:
         case list():
             value = tuple(value)
@@ -111,7 +110,7 @@ def _short(value: object) -> str:
 
 
 class _Told(ast.NodeTransformer):
-    """Puts names in the place of what has a value."""
+    """Replaces subexpressions with placeholders."""
 
     def __init__(self, places: dict[int, str]) -> None:
         self._places = places
@@ -147,7 +146,7 @@ def _plain(test: ast.expr) -> bool:
 
 
 def _guard(whole: ast.expr) -> Guard:
-    test = deepcopy(whole)  # which is written over
+    test = deepcopy(whole)  # the transformer modifies it
     parts = list(_parts(test))
     places = {id(part): f"\0{index}\0" for index, part in enumerate(parts)}
     values = tuple((places[id(part)], _code(part)) for part in parts)
@@ -166,7 +165,7 @@ def _guard(whole: ast.expr) -> Guard:
 
 
 def _parts(test: ast.expr) -> Iterator[ast.expr]:
-    """What is compared, or is true or false by itself."""
+    """Yield the operands of a condition's comparisons and Boolean operators."""
     match test:
         case ast.BoolOp(values=parts):
             for part in parts:

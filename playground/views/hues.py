@@ -1,4 +1,4 @@
-"""A colour for each value that is proposed or written, and for the ballots of its leader."""
+"""A colour for each proposed or written value, and for the ballots of its proposer."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ PAYLOADS = ("value", "command", "order", "body", "m")
 """Fields that hold what a user proposes, writes or broadcasts."""
 
 GIVEN = re.compile(rf'(ask|forge|edit) (\S+) .*?\b(?:{"|".join(PAYLOADS)})=("[^"]+"|[\w-]+)')
-"""A command that brings a value into play: what it does, to whom, and the value."""
+"""A command that introduces a value. The groups are the verb, its target and the value."""
 
 MARKED = {"", "strong", "now", "code", "good", "name"}
-"""What may have a colour in it; all else is there to be overlooked, or to alarm."""
+"""The tags whose text may be coloured. The others are meant to be dim, or are warnings."""
 
 ARTICLES = {"A", "a", "I"}
-"""Values that are words of English, too."""
+"""Values that are also English words."""
 
 
 class Hues:
-    """Learns from commands who leads with which value, and colours both wherever they appear."""
+    """Learns from commands which node proposes which value, and colours both everywhere."""
 
     def __init__(self, commands: Iterable[str] = ()) -> None:
         self._values: dict[str, str] = {}
@@ -35,7 +35,7 @@ class Hues:
             self.hear(command)
 
     def hear(self, command: str) -> bool:
-        """Learn from a command; True if something has another colour now."""
+        """Learn from a command. Return whether any colour has changed."""
         found = GIVEN.match(command)
         if found is None:
             return False
@@ -52,8 +52,10 @@ class Hues:
         return True
 
     def complete(self, protocol: ProtocolFile) -> None:
-        """Where a value is one of a few, such as ATTACK, the others get a colour, too: a traitor
-        may bring them into play without a command."""
+        """Colour the remaining values of an enumeration such as ATTACK or RETREAT.
+
+        A traitor may introduce them without a command.
+        """
         inputs = (event for event in protocol.events.values() if issubclass(event, Input))
         for kind in (kind for event in inputs for kind in fields_of(event).values()):
             choices = [each for each in get_args(kind) if isinstance(each, str)]
@@ -69,12 +71,11 @@ class Hues:
         in_digest = rf"(?<=_)(?:{words})(?=\.\w)"
         self._exact = re.compile(rf"{ballot}|(?P<value>{alone}|{in_digest})")
         words = _any(self._values.keys() - ARTICLES)
-        article = r"|(?<=[\w,] )A" if "A" in self._values else ""  # which begins no sentence
+        article = r"|(?<=[\w,] )A" if "A" in self._values else ""  # only in mid-sentence
         self._prose = re.compile(rf"{ballot}|\b(?P<value>{words}{article})\b")
 
     def paint(self, cells: Line, prose: bool = False) -> Line:
-        """The line with its values and ballots in their colours.  In prose an A may be an
-        article."""
+        """Colour the values and ballots in a line. In `prose`, "A" may be an article."""
         if not self._values:
             return cells
         return tuple(part for cell in cells for part in self._painted(cell, prose))
@@ -93,5 +94,5 @@ class Hues:
 
 
 def _any(words: Iterable[str]) -> str:
-    """Matches any of these; nothing if there is none."""
+    """Return a pattern that matches any of the words, or never matches if there are none."""
     return "|".join(map(re.escape, sorted(words, key=len, reverse=True))) or "(?!)"

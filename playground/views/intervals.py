@@ -1,9 +1,10 @@
-"""Operations drawn as intervals, one line each, time to the right: plain text, which can be read
-aloud, since what each line shows is also said in words.
+"""Draws operations as intervals, one per line, with time going right.
+
+Each line also states its interval in words, so that a screen reader can read it.
 
     process 0 wrote 1       [---]            lines 1 to 3
     process 2 wrote 3           [-------->   line 4, no answer
-    process 1 read 1                [---]    lines 6 to 8, the clash
+    process 1 read 1                [---]    lines 6 to 8, the conflict
 """
 
 from __future__ import annotations
@@ -13,14 +14,14 @@ from collections.abc import Callable, Sequence
 from playground.histories.history import Operation, told
 
 COLUMNS = 48
-"""The widest that the bars may get."""
+"""The maximum width of the bars."""
 
 
 def relevant(prefix: Sequence[Operation], most: int) -> list[Operation]:
-    """Of a history whose last operation clashes: those nearest to the clash, in order of calls.
+    """Return the operations closest to a history's conflicting last one, in invocation order.
 
-    These are the ones that overlap it, and those that ended last before it.  Up to a third are
-    such as never ended: any of them may have taken effect just now, the youngest most likely.
+    These overlap it or are the last to complete before it. Up to a third are pending operations,
+    most recent first, since any of them may just have taken effect.
     """
     *others, clash = prefix
     ended = [op for op in others if op.responded is not None]
@@ -38,8 +39,7 @@ def drawn(
     clash: Operation | None = None,
     unit: str = "line",
 ) -> list[str]:
-    """A line for each operation; `place` gives the number of a position: the line of a file, or a
-    step (the `unit`)."""
+    """Return a line per operation. `place` maps a position to a line or step number (`unit`)."""
     times = sorted({t for op in operations for t in (op.invoked, op.responded) if t is not None})
     columns = min(COLUMNS, 4 * len(times))
     column = {t: i * (columns - 1) // max(len(times) - 1, 1) for i, t in enumerate(times)}
@@ -47,7 +47,7 @@ def drawn(
     lines = []
     for op in operations:
         bar = _bar(op, column, columns).ljust(columns + 1)
-        mark = ", the clash" if op is clash else ""
+        mark = ", the conflict" if op is clash else ""
         lines.append(f"{told(op).ljust(width)}  {bar}  {_when(op, place, unit)}{mark}")
     return lines
 

@@ -18,11 +18,11 @@ def mark_of(cell: Any) -> Mark:
 
 
 def tag_of(cell: Any, new: bool) -> str:
-    """What is new has the accent, unless its own colour says more."""
+    """Return a cell's tag: the accent if it is new, unless it has a more informative colour."""
     mark = mark_of(cell)
     return "now" if new and mark in ("", "dim") and text_of(cell) else mark
 
 
 def signed(text: str, mark: Mark) -> str:
-    """What is wrong has a sign, for those who see no colours."""
+    """Prefix a bad value with a symbol, so that it stands out without colour."""
     return f"✗ {text}".strip() if mark == "bad" else text

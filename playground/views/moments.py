@@ -1,4 +1,4 @@
-"""The tree of moments for people: its branches, its bookmarks, and what changed between two."""
+"""Views of the history: its branches, its bookmarks, and the differences between two states."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from playground.views.timers import timer_views
 from playground.views.view import say
 
 SHOWN = 12
-"""How many messages are told one by one."""
+"""The maximum number of messages to list individually."""
 
 
 def branches(history: History) -> list[tuple[Line, str]]:
-    """A line for each branch, with the place that `goto` takes to get to its end."""
+    """Return a line for each branch, with the `goto` argument that leads to its last step."""
     longest = max(branch.tip for branch in history.branches) or 1
     found = []
     for branch in history.branches:
@@ -44,7 +44,7 @@ def _span(first: int, last: int) -> str:
 
 
 def _drawn(history: History, branch: Branch, longest: int, columns: int = 24) -> str:
-    """Where it begins and ends, on a scale, with bookmarks and the present."""
+    """Draw a branch to scale, with its bookmarks and the current step."""
 
     def scale(step: int) -> int:
         return round(step * columns / longest)
@@ -61,7 +61,7 @@ def _drawn(history: History, branch: Branch, longest: int, columns: int = 24) ->
 
 
 def state_at(history: History, branch: Branch, step: int) -> State:
-    """The state of a moment of any branch; here and now stay as they are."""
+    """Return the state at a step of any branch, without moving the session."""
     if history.branch.tip >= step and history.branch.owner(step) is branch.owner(step):
         return history.at(step)
     here = history.branch, history.step
@@ -71,8 +71,10 @@ def state_at(history: History, branch: Branch, step: int) -> State:
 
 
 def changed(session: Session, where: str, there: str = "") -> list[Line]:
-    """What is different in the second of two moments, by default the present, as `goto` knows
-    them.  Raises BadInput if one of them is none."""
+    """List the differences between two `goto` targets; the second defaults to the current step.
+
+    Raises BadInput for an unknown target.
+    """
     history = session.history
     before = state_at(history, *session.moment(where))
     after = state_at(history, *session.moment(there)) if there else session.state
@@ -80,7 +82,7 @@ def changed(session: Session, where: str, there: str = "") -> list[Line]:
 
 
 def changes(before: State, after: State) -> Iterator[Line]:
-    """What is different in the second of two moments, wherever they are."""
+    """Yield the differences between two states, which may be on different branches."""
     for pid in after.world.rules.pids:
         told = list(_of_node(before, after, pid))
         if told:
@@ -90,7 +92,7 @@ def changes(before: State, after: State) -> Iterator[Line]:
         ("no longer in flight", before, after),
         ("in flight now", after, before),
     ):
-        known = {(f.name, f.envelope) for f in other.in_flight()}  # another line has another m7
+        known = {(f.name, f.envelope) for f in other.in_flight()}  # ids recur across branches
         own = [f for f in there.in_flight() if (f.name, f.envelope) not in known]
         if own:
             yield line((f"{title}: {len(own)}", "strong"))
@@ -110,13 +112,13 @@ def _verdicts(before: State, after: State) -> Iterator[Line]:
     for name in sorted(set(after.goals) - set(before.goals)):
         yield line((f"✓ {name} reached at step {after.goals[name]}", "good"))
     for name in sorted(set(before.goals) - set(after.goals)):
-        yield line((f"… {name} is not reached here", "warn"))
+        yield line((f"… {name} has not been reached here", "warn"))
 
 
 def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:
     was, now = pid in before.world.down, pid in after.world.down
     if was != now:
-        yield line("  ", ("✖ down" if now else "▲ up again", "bad" if now else "good"))
+        yield line("  ", ("✖ down" if now else "▲ recovered", "bad" if now else "good"))
     for row in field_rows(after.world.nodes[pid], before.world.nodes[pid]):
         if row.news:
             yield line(f"  {row.name} ", (visible(row.news), "now"))
@@ -129,7 +131,7 @@ def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:
             yield line("  ", ("◷ ", "warn"), f"{visible(str(timer))} is set")
     for timer in timer_views(pid, before, before):
         if timer.command not in {t.command for t in timers}:
-            yield line("  ", ("◷ ", "dim"), f"{visible(str(timer))} is not set any more")
+            yield line("  ", ("◷ ", "dim"), f"{visible(str(timer))} is no longer set")
     decided, told = before.latest.get(pid), after.latest.get(pid)
     if told is not None and (decided is None or decided.output != told.output):
         yield line("  ", (f"★ {visible(say(told.output))} at step {told.step}", "good"))

@@ -1,6 +1,6 @@
-"""A step in sentences, for people who read it line by line or have it read to them.
+"""Describes a step in full sentences, for line-by-line output and screen readers.
 
-No sign carries a meaning of its own: what the notation prints as `-` or `{}` is a word here.
+No meaning depends on a symbol: what the notation prints as `-` or `{}` is spelled out here.
 """
 
 from __future__ import annotations
@@ -42,18 +42,18 @@ from playground.values import text
 
 
 def narrate(step: StepRecord) -> str:
-    """What was done, and what came of it."""
+    """Describe a step's action and its effects."""
     told = [_action(step), *_notes(step)]
     told += [f"{c.pid}: {c.field} {_changed(c)}." for c in step.changes]
     told += _sent(step.sent) if not isinstance(step.done, _LAUNCHES) else []
     told += [f"{pid} outputs {_event(output)}." for pid, output in step.told]
     told += [f"This is outside the model: {what}." for what in step.outside]
-    told += [f"The property {name} is violated: {why}." for name, why in step.broken]
+    told += [f"Property {name} is violated: {why}." for name, why in step.broken]
     return " ".join(told)
 
 
 LONG = 80
-"""Nobody listens to a longer value that has just gone."""
+"""The length above which a cleared variable's old value is omitted."""
 
 
 def _changed(c: VariableChange) -> str:
@@ -64,7 +64,7 @@ def _changed(c: VariableChange) -> str:
 
 
 _LAUNCHES = (Forge, EditInFlight, ReplayMessage)
-"""What these put on its way is what they are about."""
+"""Actions whose description already names the message that they send."""
 
 
 def _notes(step: StepRecord) -> Iterable[str]:
@@ -83,17 +83,17 @@ def _action(step: StepRecord) -> str:
         case MessageAction("drop"):
             return f"Message {step.id} {link} is lost: {what}."
         case MessageAction("hold"):
-            return f"Message {step.id} {link} is held back: {what}."
+            return f"Message {step.id} {link} is held: {what}."
         case MessageAction("release"):
-            return f"Message {step.id} {link} is held back no longer: {what}."
+            return f"Message {step.id} {link} is released: {what}."
         case MessageAction("duplicate"):
-            return f"A copy {step.id} of the message {link} is in flight: {what}."
+            return f"The message {link} is duplicated as {step.id}: {what}."
         case EditInFlight():
-            return f"The message {link} is changed to {step.id}: {what}."
+            return f"The message {link} is edited and becomes {step.id}: {what}."
         case Forge():
             return f"Message {step.id} {link} is forged: {what}."
         case ReplayMessage():
-            return f"An old message is sent again as {step.id} {link}: {what}."
+            return f"An earlier message is replayed as {step.id} {link}: {what}."
         case Fire(pid) as fire:
             return f"{pid} chooses {what}." if is_choice(fire) else f"{pid}'s timer {what} fires."
         case Ask(pid, Accuse(who)):
@@ -103,7 +103,7 @@ def _action(step: StepRecord) -> str:
         case Ask(pid, Appoint(who)):
             return f"You make {pid} follow {who}."
         case Ask(pid, first, then):
-            return f"{pid} is asked: {', then '.join(map(_event, (first, *then)))}."
+            return f"{pid} receives the request {', then '.join(map(_event, (first, *then)))}."
     return _on_nodes(step)
 
 
@@ -116,34 +116,34 @@ def _on_nodes(step: StepRecord) -> str:
         case Crash(pid, int(after)):
             return f"{pid} will crash after {quantity(after, 'effect')} of its next step."
         case Recover(pid, amnesia):
-            return f"{pid} recovers{', its disk is lost' if amnesia else ''}."
+            return f"{pid} recovers{' with an empty disk' if amnesia else ''}."
         case Corrupt(pid):
             command = parse(step.command)
             assert isinstance(command, CorruptCommand)
-            follows = f", and follows {command.strategy}" if command.strategy else ""
+            follows = f", with the strategy {command.strategy}" if command.strategy else ""
             if command.to:
-                follows = f", and sends {', '.join(command.to)} nothing any more"
-            return f"{pid} is a traitor from now on{follows}."
+                follows = f" and stops sending to {', '.join(command.to)}"
+            return f"{pid} becomes Byzantine{follows}."
         case Cut(links):
-            return f"The network is cut: {_cut(links)}."
+            return f"The network is partitioned: {_cut(links)}."
         case Heal(links):
             healed = "; ".join(f"{src} reaches {dst}" for src, dst in sorted(links or ()))
             return f"The network is healed{': ' * bool(healed)}{healed}."
         case Tick():
-            return "The round is over, and the next one begins."
+            return "The round ends and the next one begins."
         case Elapse(by):
-            return f"Time passes: {text(by)}."
+            return f"Time advances by {text(by)}."
         case SetClock(pid):
             return f"The clock of {pid} {listed(_set(step.done))}."
     raise TypeError(step.done)
 
 
 def _set(clock: SetClock) -> Iterable[str]:
-    """What happens to it."""
+    """Yield a phrase for each change to the clock."""
     if clock.rate is not None:
         yield f"runs at a rate of {text(clock.rate)} from now on"
     if clock.offset is not None:
-        yield f"is set by {text(clock.offset)}"
+        yield f"is shifted by {text(clock.offset)}"
     if clock.strobe:
         yield "is set to the real time"
 
@@ -160,7 +160,7 @@ def _cut(links: frozenset[Link]) -> str:
 
 
 def _sent(flights: Sequence[InFlightMessage]) -> Iterable[str]:
-    """One sentence for each message, however many it goes to."""
+    """Yield one sentence per message, however many receivers it has."""
     groups: dict[tuple[Pid, ProtocolEvent], list[InFlightMessage]] = {}
     for f in flights:
         groups.setdefault((f.envelope.src, f.envelope.message), []).append(f)
@@ -175,7 +175,7 @@ def _ids(flights: Sequence[InFlightMessage]) -> str:
 
 
 def _event(event: ProtocolEvent) -> str:
-    """ "Accept with n (1, p1) and value A"."""
+    """Describe an event, as in "Accept with n (1, p1) and value A"."""
     fields = [f"{n} {word(abridged(getattr(event, n)))}" for n in event.names()]
     return type(event).__name__ + (f" with {listed(fields)}" if fields else "")
 
@@ -184,7 +184,7 @@ _WORDS = {"-": "nothing", "{}": "empty", "()": "empty", '""': "empty"}
 
 
 def word(value: str) -> str:
-    """A value in words; a dash inside of it would be read as a sign."""
+    """Spell out an empty value, and any dash within a value, for screen readers."""
     if '"' not in value:
         value = re.sub(r"(?<=[ ({])-(?=[,)}])", "nothing", value)
     return _WORDS.get(value, value)

@@ -16,7 +16,7 @@ from playground.text.styled_text import Line, length, line, pad, width, wrap
 from playground.views.marks import signed, tag_of, text_of
 
 MANY = 40
-"""More nodes than this are always listed."""
+"""The node count above which a graph is always listed instead of drawn."""
 
 
 class Strokes(NamedTuple):
@@ -31,7 +31,7 @@ class Strokes(NamedTuple):
 
 
 STROKES = {"bad": Strokes("━", "┃"), "dim": Strokes(*"┄┆┄┄┆┆")}
-"""So that marks can be told apart without colours."""
+"""The strokes for each mark, so that marks can be distinguished without colour."""
 
 Grid = Sequence[Sequence[str]]
 """Names of nodes in rows, with "" for a gap.  A torus repeats its first row and column."""
@@ -40,7 +40,9 @@ Place = tuple[int, int]
 
 
 class Scale(NamedTuple):
-    """Nodes with a `frame` of 1 stand in boxes.  Links take at least so many columns, and rows."""
+    """The size of a drawing. Nodes are boxed if `frame` is 1; `across` and `down` are the minimum
+    lengths of links.
+    """
 
     frame: int
     across: int
@@ -54,7 +56,7 @@ SMALL = (Scale(0, 12, 2), Scale(0, 5, 2), Scale(0, 5, 1))
 def network_lines(
     now: Network, then: Network, columns: int, rows: float = inf, large: bool = False
 ) -> list[Line]:
-    """The graph in at most so many columns; only a list may take more than `rows`."""
+    """Draw the graph within `columns`. Only the list fallback may exceed `rows`."""
     graph = _Graph(now, then)
     for canvas in _layouts(graph, (*LARGE, *SMALL) if large else SMALL, columns):
         lines = canvas.lines()
@@ -72,7 +74,7 @@ class Link(NamedTuple):
     tag: str
 
     def across(self, columns: int = 0, heads: bool = True) -> str:
-        """From left to right, and longer than `columns` if its labels need that."""
+        """Draw the link horizontally, exceeding `columns` if its labels require it."""
         stroke, _, west, east, _, _ = self.strokes
         labels = dict.fromkeys(f" {text} " for text in (self.back, self.forth) if text)
         middle = stroke.join(labels)
@@ -82,7 +84,7 @@ class Link(NamedTuple):
         return f"{left}{stroke * (rest // 2)}{middle}{stroke * (rest - rest // 2)}{right}"
 
     def down(self, rows: int) -> list[str]:
-        """From top to bottom, each label beside its arrowhead."""
+        """Draw the link vertically, with each label beside its arrowhead."""
         _, stroke, _, _, north, south = self.strokes
         ends = ((north, self.back), (south, self.forth))
         up, down = ("" if text is None else f"{head} {text}".strip() for head, text in ends)
@@ -94,7 +96,7 @@ class Link(NamedTuple):
 
 
 class _Graph:
-    """A network with its labels, in which what is new is marked."""
+    """A network with its labels, in which changes are marked."""
 
     def __init__(self, now: Network, then: Network) -> None:
         self._now, self._then = now, then
@@ -111,7 +113,7 @@ class _Graph:
         return line((name, "name"), (text and f" {text}", tag_of(state, new)))
 
     def link(self, a: str, b: str) -> Link:
-        """An idle link that goes both ways has no arrowheads."""
+        """Return the link between two nodes. An idle bidirectional link has no arrowheads."""
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
         back, forth = (signed(arrow.text, arrow.mark) if arrow else None for arrow in both)
         if all(both):
@@ -127,7 +129,7 @@ class _Graph:
 
 
 def _merged(arrows: Sequence[Arrow]) -> dict[tuple[str, str], Arrow]:
-    """One arrow for all that have the same ends."""
+    """Merge arrows that have the same source and destination."""
     found: dict[tuple[str, str], Arrow] = {}
     for arrow in arrows:
         ends = arrow.src, arrow.dst
@@ -159,7 +161,7 @@ class _Canvas:
         self._rows.setdefault(y, []).append((x, label))
 
     def lines(self) -> list[Line]:
-        """Nothing if any two pieces overlap."""
+        """Return the rows of the canvas, or no rows if any two pieces overlap."""
         lines = []
         for y in range(min(self._rows), max(self._rows) + 1):
             row: Line = ()
@@ -174,7 +176,7 @@ class _Canvas:
 
 
 def _layouts(graph: _Graph, scales: Sequence[Scale], columns: int) -> Iterator[_Canvas]:
-    """The ways to draw every link that may fit, the best first."""
+    """Yield the layouts that can show every link and may fit, best first."""
     if len(graph.names) > MANY:
         return
     is_line = graph.pairs <= {*map(frozenset, pairwise(graph.names))}
@@ -193,10 +195,10 @@ def _layouts(graph: _Graph, scales: Sequence[Scale], columns: int) -> Iterator[_
 
 
 def _children(graph: _Graph) -> dict[str, list[str]]:
-    """Of each node, if the graph is a tree; the first node is its root."""
+    """Return each node's children if the graph is a tree, rooted at the first node."""
     children: dict[str, list[str]] = {}
     reached = graph.names[:1]
-    for name in reached:  # it grows
+    for name in reached:  # grows during the loop
         children[name] = [n for n in graph.names if n not in reached and graph.joins(name, n)]
         reached += children[name]
     return children if len(reached) == len(graph.names) == len(graph.pairs) + 1 else {}
@@ -247,7 +249,7 @@ def _mesh(names: list[str], columns: int) -> Grid:
 
 
 def _ring(names: list[str], columns: int) -> Grid:
-    """Clockwise round a rectangle."""
+    """Arrange the nodes clockwise around a rectangle."""
     right, bottom = columns - 1, (len(names) + 1) // 2 - columns + 1
     places = [(x, 0) for x in range(right)] + [(right, y) for y in range(bottom)]
     places += [(x, bottom) for x in range(right, 0, -1)] + [(0, y) for y in range(bottom, 0, -1)]
@@ -267,7 +269,7 @@ class Route(NamedTuple):
 
 
 def _routes(graph: _Graph, grid: Grid) -> list[Route] | None:
-    """None if the grid leaves no way for some link."""
+    """Route every link through the grid, or return None if that is impossible."""
     at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
     rows = [[p for p in at if p[1] == y] for y in range(len(grid))]
     columns = [[p for p in at if p[0] == x] for x in range(len(grid[0]))]
@@ -299,7 +301,7 @@ class _GridCanvas(_Canvas):
                 self._across(route)
 
     def _columns(self, count: int, routes: list[Route]) -> list[int]:
-        """Where each column begins, so that all labels have room."""
+        """Return the x position of each column, leaving space for all labels."""
         widths = [0] * count
         for (x, _), label in self._labels.items():
             widths[x] = max(widths[x], self.breadth(label) + self.scale.across)
@@ -335,7 +337,7 @@ class _GridCanvas(_Canvas):
 
 
 def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
-    """A node that stands there a second time is only named, in parentheses."""
+    """Yield the label at each position. A repeated node shows only its name, in parentheses."""
     seen = set()
     for y, row in enumerate(grid):
         for x, name in enumerate(row):
@@ -348,7 +350,7 @@ def _labels(graph: _Graph, grid: Grid) -> Iterator[tuple[Place, Line]]:
 
 
 def _listed(graph: _Graph) -> Iterator[Line]:
-    """Each node and where its arrows lead."""
+    """Yield a line for each node with its outgoing arrows."""
     leaving: dict[str, list[tuple[str, str]]] = {name: [] for name in graph.names}
     for arrow in graph.arrows.values():
         cells = leaving[arrow.src]

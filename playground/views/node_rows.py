@@ -33,7 +33,7 @@ class VariableRow(Record):
 
 
 def headline_rows(pane: Pane, before: Pane) -> list[VariableRow]:
-    """The rows of a pane, with what changed since `before`."""
+    """Return the rows of a pane, marking changes since `before`."""
     found = []
     for name, value in pane.rows.items():
         row, old = _headline_row(name, value), before.rows.get(name, value)
@@ -50,7 +50,7 @@ def _headline_row(name: str, value: Any) -> VariableRow:
 
 
 def status_of(pane: Pane, role: str) -> str:
-    """The status of a pane; a leader's begins in capitals, so that it stands out without colour."""
+    """Return a pane's status. A leader's starts in capitals, to stand out without colour."""
     if not pane.leads:
         return visible(pane.status)
     first, separator, rest = (pane.status or role).partition(SEPARATOR)
@@ -58,7 +58,7 @@ def status_of(pane: Pane, role: str) -> str:
 
 
 def pane_error(world: World, pid: Pid) -> str:
-    """Why the node shows the default pane although its role declares one; "" if it does not."""
+    """Return the error that a role's custom pane raises, or "" if there is none."""
     for _, role in stack(world.nodes[pid]):
         try:
             declared_pane(role, world.time.local(pid) if world.time else None)
@@ -68,7 +68,7 @@ def pane_error(world: World, pid: Pid) -> str:
 
 
 def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
-    """Every variable of a node and its layers, in the order of their classes."""
+    """Return a row for every variable of a node and its layers, in class order."""
     old = {} if before is None or before is node else {n: v for n, v, _ in variables(before)}
     found = []
     for name, now, on_disk in variables(node):
@@ -79,7 +79,7 @@ def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
 
 
 def constant_rows(node: Role) -> list[VariableRow]:
-    """The fields that never change, except the node's name."""
+    """Return a row for every constant field except the node's name."""
     others = {"pid", *node.variables(), *node.layers}
     names = [f.name for f in fields(node) if f.name not in others]
     return [VariableRow(name, short(getattr(node, name)), False) for name in names]

@@ -1,6 +1,6 @@
-"""A long run from further away: many steps in a row of the diagram, and the whole run in a bar.
+"""The zoomed-out view of a long run: many steps per diagram row, and the whole run as a bar.
 
-Nothing is replayed for it: what was done, and which node it was about, is on record.
+It needs no replay, because the history records each step's action and node.
 """
 
 from __future__ import annotations
@@ -23,15 +23,14 @@ from playground.views.canvas import Canvas, Lanes
 from playground.views.diagram import ORDERS
 
 ZOOMS = (1, 10, 100, 1_000, 10_000)
-"""How many steps may stand in one row."""
+"""The number of steps per row at each zoom level."""
 
 KEPT = 5_000
-"""How many rows are kept at hand."""
+"""The maximum number of cached rows."""
 
 
 class Landmark(NamedTuple):
-    """A step that one may look for in a long run; of two at one place the one of more weight is
-    shown."""
+    """A notable step in a long run. Where two coincide, the one with more weight is shown."""
 
     step: int
     sign: str
@@ -42,13 +41,13 @@ class Landmark(NamedTuple):
 
 
 class Span(Record):
-    """Successive steps, together.
+    """A summary of consecutive steps.
 
-    ran     how many of them each node took
-    marks   what is worth looking for, in order
-    down    who was down all the time
-    cut     was a link cut before them, and after them?
-    counts  how many of each sort there are, "delivered" first
+    ran     the number of steps that each node took
+    marks   the landmarks, in order
+    down    the nodes that were down throughout
+    cut     whether any link was cut before the steps, and after them
+    counts  the number of steps of each kind, "delivered" first
     """
 
     first: int
@@ -61,7 +60,7 @@ class Span(Record):
 
 
 class Survey:
-    """What the line is about on which a session is."""
+    """Summarizes the current branch of a session."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -76,7 +75,7 @@ class Survey:
         return self._session.history.branch.tip
 
     def span(self, first: int, last: int) -> Span:
-        """These steps of this line, `last` at most its end."""
+        """Summarize steps `first` to `last`, which must not exceed the end of the branch."""
         self._forget()
         key = self._session.history.branch, first, last
         if key not in self._spans:
@@ -88,7 +87,7 @@ class Survey:
         return replace(self._spans[key], marks=tuple(marks[begin:end]))
 
     def _forget(self) -> None:
-        """What was noted while something was under way that could not be done in the end."""
+        """Clear the caches if a failed command has rolled the history back."""
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
             self._spans.clear()
@@ -125,11 +124,10 @@ class Survey:
             if counts[sort]:
                 yield sort, counts[sort]
 
-    # ---- what one may look for
+    # ---- landmarks
 
     def landmarks(self) -> list[Landmark]:
-        """Crashes, cuts, forgeries, violations, bookmarks, and where other lines leave this one, in
-        order."""
+        """Return the crashes, partitions, forgeries, violations, bookmarks and forks, in order."""
         self._forget()
         history = self._session.history
         known = history.branch, len(self), len(history.branches), list(history.bookmarks.items())
@@ -142,7 +140,7 @@ class Survey:
         chain = dict(history.branch.chain(len(self)))
         found = [m for b, last in chain.items() for m in self._own(b) if m.step <= last]
         found += [
-            Landmark(b.fork, "┴", "dim", f"{b.name} leaves")
+            Landmark(b.fork, "┴", "dim", f"{b.name} forks")
             for b in history.branches
             if b.parent in chain and b.fork <= chain[b.parent]
         ]
@@ -158,7 +156,7 @@ class Survey:
         return sorted(found, key=lambda m: (m.step, m.weight))
 
     def _end(self) -> State:
-        """The last state of this line, also when we have gone back."""
+        """Return the last state of the branch, even if its step has been undone."""
         history = self._session.history
         branch, tip = history.branch, len(self)
         if history.step == tip:
@@ -168,7 +166,7 @@ class Survey:
         return self._tip[2]
 
     def _own(self, branch: Branch) -> Iterator[Landmark]:
-        """Those of the steps of a branch."""
+        """Yield the landmarks among a branch's own steps."""
         down = next(branch.parent.downs_until(branch.fork))[1] if branch.parent else frozenset()
         for step, now in branch.downs.items():
             for pid in naturally(now - down):
@@ -177,18 +175,18 @@ class Survey:
                 yield Landmark(step, "▲", "good", f"{pid} recovers", 2, pid)
             down = now
         for step, cut in branch.cuts.items():
-            what = "links are cut" if cut else "all links are mended"
+            what = "links are cut" if cut else "all links are healed"
             yield Landmark(step, "═" if cut else "─", "warn", what, 1)
         yield from self._wrong(branch)
 
     def _wrong(self, branch: Branch) -> list[Landmark]:
-        """What the adversary did; only what is new since the last time is looked through."""
+        """Return the corruptions and forgeries on a branch, scanning only new steps."""
         known, marks = self._noted.get(branch, (0, []))
         if known < len(branch.codes):
             fresh = enumerate(branch.codes[known:], branch.fork + known + 1)
             for step, deed in ((n, self._session.history.decode(c)) for n, c in fresh if c < 0):
                 if isinstance(deed, Corrupt):
-                    marks.append(Landmark(step, "☠", "bad", f"{deed.pid} corrupt", 3, deed.pid))
+                    marks.append(Landmark(step, "☠", "bad", f"{deed.pid} corrupted", 3, deed.pid))
                 elif isinstance(deed, Forge):
                     src = deed.envelope.src
                     marks.append(Landmark(step, "!", "bad", f"forged from {src}", 2, src))
@@ -199,8 +197,8 @@ class Survey:
 _SORTS = {
     "deliver": "delivered",
     "drop": "lost",
-    "duplicate": "copied",
-    "EditFlight": "edited",
+    "duplicate": "duplicated",
+    "EditInFlight": "edited",
     "Forge": "forged",
     "ReplayMessage": "replayed",
     "Ask": "asked",
@@ -210,22 +208,25 @@ _SORTS = {
     "Recover": "recovered",
     "Corrupt": "corrupted",
     "Cut": "cut",
-    "Heal": "mended",
+    "Heal": "healed",
     "Tick": "ticked",
     "Elapse": "advanced",
     "SetClock": "set clocks",
 }
-"""What a deed is counted as; those that are not here are not worth telling."""
+"""The category of each action. Actions that are not listed are not counted."""
 
 
-# ---- as lines
+# ---- rendering
 
 BAR = " ▏▎▍▌▋▊▉█"
 
 
 def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = False) -> Line:
-    """The row of successive steps, of which there are `size` in a full row.  A bar on each lane
-    says how many the node took: it is full with twice what would be its fair share."""
+    """Return the row for a span of at most `size` steps.
+
+    The bar on each lane shows how many steps the node took. It is full at twice the node's even
+    share.
+    """
     here, future = span.first <= now <= span.last, span.first > now
     was, cut = span.cut
     count = sum(m.sign == "═" for m in span.marks)
@@ -260,20 +261,22 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
 
 
 NAMED = 4
-"""How many landmarks are named beside a row."""
+"""The maximum number of landmarks named beside a row."""
 
 
 def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
-    """What there is to say of successive steps: the landmarks, what was done, and who did it."""
+    """Describe a span: its landmarks, its actions, and the steps per node."""
     told = [line((f"{m.sign} ", m.tag), f"step {m.step}: {m.what}") for m in span.marks]
     told += [line((", ".join(f"{n} {sort}" for sort, n in span.counts), "strong"))]
     busy = sorted(zip(span.ran, pids, strict=True), key=lambda ran: -ran[0])
-    told += [line(("steps of ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))]
+    told += [
+        line(("steps per node ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))
+    ]
     return told
 
 
 def time_bar(survey: Survey, now: int, chosen: int, columns: int) -> Line:
-    """The whole line in so many columns: where we are, what is chosen, and the landmarks."""
+    """Draw the whole branch as a bar, with the current and the selected step and the landmarks."""
     tip = len(survey)
     if not tip or columns < 8:
         return line(("─" * columns, "frame"))
@@ -292,5 +295,5 @@ def _column(step: int, tip: int, columns: int) -> int:
 
 
 def step_at(column: int, tip: int, columns: int) -> int:
-    """The step that stands in this column of a `time_bar`."""
+    """Return the step that a column of a `time_bar` represents."""
     return max(0, min(tip, round(column * tip / max(columns - 1, 1))))

@@ -1,4 +1,4 @@
-"""Cut links as a reader thinks of them: the sides of a partition, and single links."""
+"""Groups cut links into the sides of a partition and the remaining single links."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Partition(Record):
 
 
 _known: dict[object, Partition] = {}
-"""The last partition, which every node's view asks for at every step."""
+"""A cache of the last partition, which every node's view needs at every step."""
 
 
 def partition_of(world: World) -> Partition:

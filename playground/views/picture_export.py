@@ -1,4 +1,4 @@
-"""Pictures away from the screen: with captions, in plain characters, and as JSON."""
+"""Exports pictures with captions, in plain characters, or as JSON."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from playground.views.pictures import drawing_of, stacked, unfolded
 
 PLAIN = str.maketrans("├┤─→←✗✓☠", "[]-=<!+!")
 PLAIN_GRAPH = PLAIN | str.maketrans("━┄│┃┆┌┐└┘┬├◀▶▲▼→", "=.||:++++++<>^v>")
-"""Signs that a picture has on the screen, and what stands for them where it may be read aloud."""
+"""ASCII replacements for the symbols in pictures, for screen readers."""
 
 
 def captioned(session: Session, columns: int, plainly: bool = False) -> list[Line]:
-    """The present pictures, each below the sentence that says what it shows."""
+    """Return the current pictures, each below its caption."""
     return [*_captioned(session, columns, plainly)][1:]
 
 
@@ -35,7 +35,7 @@ def _captioned(session: Session, columns: int, plainly: bool) -> Iterator[Line]:
 
 
 def as_json(session: Session) -> list[dict[str, Any]]:
-    """The data of the present pictures."""
+    """Return the data of the current pictures."""
     pictures = ((p.name, drawing_of(p, session.world)) for p in session.protocol.pictures)
     return [{"name": name, **_data(now), "note": text_of(now.note)} for name, now in pictures]
 

@@ -1,7 +1,4 @@
-"""The pictures of a protocol as lines, which every place draws in its own way.
-
-What was not there at an earlier moment is marked as new.
-"""
+"""Renders a protocol's pictures as lines of text, marking what changed since an earlier state."""
 
 from __future__ import annotations
 
@@ -21,20 +18,21 @@ from playground.text.styled_text import Cell, Line, line, pad, plain, width, wra
 from playground.views.marks import mark_of, signed, tag_of, text_of
 
 NARROW = 4
-"""Columns that a column of a table keeps, however little room there is."""
+"""The minimum width of a table column."""
 
 SLOT = 24
-"""The same for a slot of a log, whose sign stands at its end."""
+"""The minimum width of a log slot, which must show the symbol at its end."""
 
 NEW = "▸"
-"""Before a cell that has just changed, as in the pane of a node: its colour may be taken."""
+"""The prefix of a changed cell, as in a node's pane. The cell's colour may already have a meaning.
+"""
 
 ENDING = 11
-"""Columns for "… 380 more"."""
+"""The width of "… 380 more"."""
 
 
 Drawings = Sequence[tuple[Drawing, Drawing]]
-"""Each picture of a protocol as it is, and as it was."""
+"""The current and the earlier drawing of each picture."""
 
 
 def drawings(session: Session, before: State, state: State) -> Drawings:
@@ -55,12 +53,12 @@ def drawing_of(picture: Picture, world: World) -> Drawing:
 
 
 def stacked(pictures: Drawings, columns: int) -> list[Line]:
-    """One below the other."""
+    """Draw the pictures one below the other."""
     return [row for now, then in pictures for row in ((), *drawn(now, then, columns))][1:]
 
 
 def is_cut(lines: Iterable[Line]) -> bool:
-    """Have words or columns been left out?  An operation that goes on ends in an ellipsis, too."""
+    """Return whether words or columns were omitted. A pending operation's ellipsis is ignored."""
     return any(re.search(r"\w…|… \d", plain(row)) for row in lines)
 
 
@@ -93,7 +91,7 @@ def _numbered(head: Sequence[str]) -> bool:
 
 
 def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int]:
-    """The same in at most so many rows, and how many rows of tables and lists that leaves out."""
+    """Stack the pictures within `rows`. Return the lines and the number of omitted rows."""
     parts = [drawn(now, then, columns) for now, then in pictures]
     room, omitted = rows - len(parts) + 1, 0
     for done, n in enumerate(sorted(range(len(parts)), key=lambda n: len(parts[n]))):
@@ -106,7 +104,7 @@ def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int
 
 
 def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
-    """The note goes first, unless it is marked."""
+    """Fit one drawing into `rows`, dropping its note first unless the note is marked."""
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
         below = []
@@ -116,8 +114,10 @@ def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[
 
 
 def _abridged(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
-    """The head of a table, what is wrong or new, and then the last rows with something in them, as
-    ballots and rounds grow at their end."""
+    """Keep the most important rows: the header, bad rows, new rows, then the last non-empty ones.
+
+    The last rows come before the first because ballots and rounds grow at the end.
+    """
 
     def weight(index: int) -> tuple[int, ...]:
         tags = [tag for text, tag in lines[index] if text.strip(" …")]
@@ -130,7 +130,7 @@ def _abridged(lines: Sequence[Line], rows: int, headed: bool) -> list[Line]:
 
 
 def drawn(now: Drawing, then: Drawing, columns: int) -> list[Line]:
-    """One drawing with its note; what differs from an earlier one is marked."""
+    """Render a drawing with its note, marking differences from the earlier drawing."""
     return [*figure(now, then, columns), *note_lines(now, columns)]
 
 
@@ -143,11 +143,11 @@ def note_lines(drawing: Drawing, columns: int) -> list[Line]:
 def figure(
     now: Drawing, then: Drawing, columns: int, rows: float = inf, large: bool = False
 ) -> list[Line]:
-    """A drawing without its note.  A graph shrinks to so many rows, and grows if `large`."""
+    """Render a drawing without its note. A graph shrinks to fit `rows`, and grows if `large`."""
     if isinstance(now, Table) and now.rows:
         return [*_table(now, then if isinstance(then, Table) else Table((), ()), columns)]
     if isinstance(now, Timeline) and now.lanes:
-        from playground.views.timeline import timeline_lines  # most first screens do without
+        from playground.views.timeline import timeline_lines  # rarely needed at startup
 
         return [*timeline_lines(now, then if isinstance(then, Timeline) else Timeline(()), columns)]
     if isinstance(now, Network) and (now.nodes or now.arrows):
@@ -176,7 +176,7 @@ def _table(now: Table, then: Table, columns: int) -> Iterator[Line]:
 
 
 def _name(row: Sequence[Any]) -> str:
-    """A node's row is still the same when it comes to lead, or crashes."""
+    """Return a row's name without its leader or crash marker, so that it identifies the row."""
     return text_of(row[0]).removesuffix(LEADS).removesuffix(DOWN)
 
 
@@ -192,9 +192,11 @@ def _row(head: Sequence[str], row: Sequence[Any], old: dict[str, Any]) -> list[C
 def _fitting(
     table: Sequence[Sequence[Cell]], columns: int, extras: Iterable[int]
 ) -> tuple[dict[int, int], int]:
-    """The width of each column that is shown, and how many find no room.  Extras give way
-    first, then the widest; the names and the last column, usually the result, always stay.  Of the
-    slots of a log fewer are shown instead: the wrong ones, the new ones, and the last."""
+    """Return the width of each visible column and the number of omitted ones.
+
+    Extra columns are dropped first, then the widest shrink. The names and the last column, usually
+    the result, always stay. A log instead shows fewer slots, preferring bad, new and last ones.
+    """
     widths = {x: max(width(text) for text, _ in column) for x, column in enumerate(table)}
     for x in extras:
         if _total(widths.values()) > columns:

@@ -1,4 +1,4 @@
-"""What would happen if: the handler that would run, which of its lines, and what comes of it."""
+"""Previews a delivery: the handler that would run, the lines it would execute, and its effects."""
 
 from __future__ import annotations
 
@@ -38,22 +38,22 @@ from playground.views.view import down_since, happened, refuses, say
 NOTHING = "nothing changes"
 
 REFUSES = "refuses: "
-"""Begins an effect that is an answer which says no."""
+"""The prefix of an effect that sends a negative reply."""
 
 COLUMNS = 60
-"""Of a pane, where nobody says how wide it is."""
+"""The default width of the preview pane."""
 
 
 class Preview(Record):
-    """A delivery that is not done.
+    """The outcome of a hypothetical delivery.
 
     title    "a1 · Acceptor.promise"
-    rule     the handler's docstring, its first sentences
+    rule     the start of the handler's docstring
     code     the lines of the handler and of the helpers that it would call
-    effects  what would come of it, a text each
-    alarms   what it would break, or why it can't be
-    refused  the condition that it fails on, if nothing would come of it
-    wants    fields that would have to say something else for that condition, each with its value
+    effects  a description of each effect
+    alarms   the properties it would violate, or why it cannot be delivered
+    refused  the condition that fails, if the delivery would have no effect
+    wants    the field values that would satisfy that condition
     """
 
     title: str
@@ -66,20 +66,22 @@ class Preview(Record):
 
     @property
     def idle(self) -> bool:
-        """Would its receiver not hear of it, refuse it, or do nothing with it?"""
+        """Whether the receiver would ignore or reject the message, or do nothing with it."""
         ignored = self.effects in ((), ("ignored",), (NOTHING,))
         heard = not ignored and "rejected" not in self.effects[0]
         return bool(self.refused) or not heard
 
 
 def preview(session: Session, flight: InFlightMessage) -> Preview:
-    """What the delivery of a message in flight would do now; the session stays as it is."""
+    """Preview the delivery of a message in flight, without changing the session."""
     return _deliver(session, session.state, flight.key)
 
 
 def arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
-    """What each message would do that a forgery or an edit puts on its way, and what that leaves of
-    the model.  Raises BadInput."""
+    """Preview each message that a forge or edit command creates, with the assumptions it breaks.
+
+    Raises BadInput.
+    """
     state = session.state
     if isinstance(command, c.ForgeCommand):
         deeds: Sequence[Forge | EditInFlight] = session.resolver.forge(command)
@@ -91,13 +93,15 @@ def arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
 
 
 def arrival(session: Session, state: State, deed: Forge | EditInFlight) -> tuple[Pid, Preview]:
-    """What a message that is made up or changed in this state would do, and to whom.  Raises
-    BadInput if nobody could make it."""
+    """Return the receiver and the preview of a message forged or edited in `state`.
+
+    Raises BadInput if the message cannot be created.
+    """
     try:
         after = advance(state, deed, session.monitor)
     except CannotStep as error:
         raise BadInput(str(error)) from error
-    left = tuple(f"outside: {what}" for what in tell(state, deed, after).outside)
+    left = tuple(f"outside the model: {what}" for what in tell(state, deed, after).outside)
     newest = after.state.flights[after.state.keys - 1]
     told = _deliver(session, after.state, newest.key)
     return newest.envelope.dst, replace(told, alarms=(*left, *told.alarms))
@@ -122,7 +126,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         result, calls = traced(partial(advance, state, deed, session.monitor))
     except NotEnabled:
         since = down_since(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
-        alarms.append(f"it can't arrive: {why}" + (f" since step {since}" if since else ""))
+        alarms.append(f"cannot be delivered: {why}" + (f" since step {since}" if since else ""))
     except CannotStep as error:
         alarms.append(str(error))
     else:
@@ -146,8 +150,8 @@ def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tu
     effects += [event.note] if event.note else []
     if not effects:
         effects = [NOTHING]
-    alarms = [f"outside: {what}" for what in event.outside]
-    alarms += [f"it would break {name}: {why}" for name, why in event.broken]
+    alarms = [f"outside the model: {what}" for what in event.outside]
+    alarms += [f"would violate {name}: {why}" for name, why in event.broken]
     return tuple(effects), tuple(alarms)
 
 
@@ -161,13 +165,13 @@ def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:
     return f"{role.__name__}.{name}" if name else f"{role.__name__} ignores {kind.__name__}"
 
 
-# ---- as lines
+# ---- rendering
 
 
 def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> list[Line]:
-    """The effects first, as they are what one wants to know; then the `whole` message, if it can't
-    be read elsewhere, and the code that says why.  What a condition comes to stands beside it, if
-    there is room in so many columns."""
+    """Render a preview: the effects, the `whole` message if it is truncated elsewhere, then the
+    code.
+    """
     lines = [line(("! ", "bad"), (alarm, "bad")) for alarm in found.alarms]
     for effect in found.effects:
         refusal = effect.startswith(REFUSES)
@@ -181,7 +185,7 @@ def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> li
 
 
 def _code_lines(code: Sequence[TraceLine], columns: int) -> Iterator[Line]:
-    """A condition's result stands beside it if there is room, or else below it."""
+    """Yield the code, with each condition's result beside it if that fits, or else below it."""
     for text, ran, why in code:
         cells = line(("▸ ", "now") if ran else "  ", (text, "code" if ran else "dim"))
         beside = line(*cells, (f"   {why}" if why else "", "old"))

@@ -1,4 +1,4 @@
-"""What became of each client request, a line for each."""
+"""The outcome of each client request, one line per request."""
 
 from __future__ import annotations
 
@@ -110,7 +110,7 @@ def _out_of_reach(pid: Pid, state: State) -> list[Pid]:
 
 
 def _stuck(payload: Any, state: State) -> Outcome | None:
-    """Say where a command is if it cannot spread from there, or that it is nowhere any more."""
+    """Report a command that is stuck on unreachable nodes or in flight, or that has been lost."""
     world, unreachable = state.world, _unreachable(state)
     holders = []
     for pid in world.rules.pids:
@@ -138,7 +138,9 @@ def _holds(node: Role, payload: Any) -> bool:
 
 @lru_cache(maxsize=1024)
 def _contains(value: Any, payload: Any) -> bool:
-    """Cached, because most steps leave a log as it is."""
+    """Return whether a value contains the payload. Cached, because most steps leave a log
+    unchanged.
+    """
     stack = [value]
     while stack:
         part = stack.pop()

@@ -1,7 +1,7 @@
 """Draws a `Timeline` in character cells.
 
-Where it is too wide, the oldest bars give way to an ellipsis.  Those marked "bad" or "warn" go
-last, so that a culprit and what it contradicts stay in sight.
+If it is too wide, an ellipsis replaces the oldest bars. Bars marked "bad" or "warn" are dropped
+last, so that a violation and the operation it contradicts stay visible.
 """
 
 from __future__ import annotations
@@ -16,17 +16,17 @@ from playground.text.styled_text import Cell, Line, clip, clip_line, line, pad, 
 from playground.views.marks import signed
 
 Point = tuple[float, int]
-"""An event, and the order within it: one bar ends before the next begins."""
+"""An event index and a tie-breaker, so that one bar ends before the next begins."""
 
 PAST: Point = (-inf, 0)
 PRESENT: Point = (inf, 0)
 
 SHORT = 12
-"""Columns to which texts are clipped before a marked bar is left out."""
+"""The width to which labels are clipped before a marked bar is dropped."""
 
 
 class Span(NamedTuple):
-    """A bar with the text that it has room for; without a bar, an ellipsis."""
+    """A bar with its clipped label, or an ellipsis if `bar` is None."""
 
     start: Point
     end: Point
@@ -51,7 +51,7 @@ def timeline_lines(now: Timeline, then: Timeline, columns: int) -> Iterator[Line
 
 
 def _fitting(lanes: Lanes, columns: int) -> list[list[Span]]:
-    """As many of the most important bars as fit."""
+    """Return as many of the most important bars as fit."""
     bars = [(y, n) for y, lane in enumerate(lanes) for n in range(len(lane))]
     bars.sort(key=lambda at: _weight(lanes[at[0]][at[1]]), reverse=True)
 
@@ -79,7 +79,7 @@ def _weight(bar: Bar) -> tuple[bool, bool, float, int]:
 
 
 def _spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[Span]:
-    """The bars that are kept, and an ellipsis for each run of others."""
+    """Yield the kept bars, and an ellipsis for each run of omitted ones."""
     following = 0
     for n in (*kept, len(lane)):
         if n > following:
@@ -93,7 +93,7 @@ def _spans(lane: Sequence[Bar], kept: Sequence[int], longest: int) -> Iterator[S
 
 
 def _places(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
-    """The column of each point, so that every bar has room for its text."""
+    """Return the column of each point, so that every label fits in its bar."""
     ending: dict[Point, list[Span]] = {}
     for spans in lanes:
         for span in spans:
@@ -110,7 +110,7 @@ def _places(lanes: Sequence[Sequence[Span]]) -> dict[Point, int]:
 
 
 def _rows(spans: Sequence[Span]) -> list[list[Span]]:
-    """Bars of one lane that overlap stand below each other."""
+    """Distribute a lane's bars over rows, so that none overlap."""
     rows: list[list[Span]] = [[]]
     for span in spans:
         free = next((row for row in rows if not row or row[-1].end < span.start), None)

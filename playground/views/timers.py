@@ -1,4 +1,4 @@
-"""The timers of a node as people read them, and the line that makes one run out."""
+"""Views of a node's timers, each with the command that fires it."""
 
 from __future__ import annotations
 
@@ -14,16 +14,18 @@ from playground.text.styled_text import short, visible
 from playground.values import Record, naturally
 
 BAR = 3
-"""Segments of a countdown bar."""
+"""The number of segments in a countdown bar."""
 
 
 class TimerView(Record):
-    """text     "Check p1"
-    layer    "omega", if it is of a layer of the node
-    when     "at 12", as the clock of the node will show then, or "due"; "" where there is no time
-    new      has it just been set?
-    command  the line that makes it run out
-    bar      how much of its nominal duration is left, as in "▰▰▱"; "" where there is real time
+    """A timer as its node's pane shows it.
+
+    text     "Check p1"
+    layer    "omega", if it belongs to a layer of the node
+    when     "at 12" by the node's clock, or "due"; "" in an untimed model
+    new      whether it has just been set
+    command  the command that fires it
+    bar      the remaining part of its nominal duration, as in "▰▰▱"; "" in a timed model
     """
 
     text: str
@@ -35,7 +37,7 @@ class TimerView(Record):
 
     @property
     def brief(self) -> str:
-        """Without the layer."""
+        """The timer's text and deadline, without its layer."""
         return f"{self.text} {self.when}".rstrip()
 
     def __str__(self) -> str:
@@ -43,7 +45,7 @@ class TimerView(Record):
 
 
 def timer_views(pid: Pid, before: State, now: State) -> tuple[TimerView, ...]:
-    """The timers of one node; where there is time, what is due first comes first."""
+    """Return a node's timers, ordered by deadline in a timed model."""
     timers = naturally(timer for owner, timer in now.world.timers if owner == pid)
     timers.sort(key=lambda timer: _due(now, pid, timer) or 0)
     return tuple(timer_view(now, pid, timer, _is_new(before, now, pid, timer)) for timer in timers)
@@ -66,12 +68,12 @@ def _bar(state: State, pid: Pid, timer: Timer) -> str:
 
 
 def _due(state: State, pid: Pid, timer: Timer) -> Instant | None:
-    """By the clock of the node; None where there is no time."""
+    """Return the deadline by the node's clock, or None in an untimed model."""
     return state.world.time.due[pid, timer] if state.world.time is not None else None
 
 
 def _is_new(before: State, now: State, pid: Pid, timer: Timer) -> bool:
-    """Was it not set before, or to go off at another time?"""
+    """Return whether the timer has just been set or rescheduled."""
     if (pid, timer) not in before.world.timers:
         return True
     return _due(before, pid, timer) != _due(now, pid, timer)

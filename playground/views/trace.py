@@ -20,7 +20,7 @@ from playground.views.guards import Guard, GuardResult, guards
 T = TypeVar("T")
 
 MAX_CALLS, MAX_DEPTH = 60, 6
-"""Calls that are traced in one step, and how deeply they may nest."""
+"""The most calls to trace in one step, and their maximum nesting depth."""
 
 NESTED = "│ "
 
@@ -117,7 +117,7 @@ class _Tracer:
 
 
 def _in_engine(frame: FrameType) -> bool:
-    """Is this the playground's own code? The ready-made roles of the vocabulary are not."""
+    """Return whether a frame runs engine code. The vocabulary's ready-made roles do not count."""
     module = frame.f_globals.get("__name__", "")
     return module == Role.__module__ or (module.startswith("playground.") and not _of_role(frame))
 
@@ -129,7 +129,7 @@ def _of_role(frame: FrameType) -> bool:
 
 
 def _is_helper(frame: FrameType, caller: FrameType) -> bool:
-    """Helpers are the methods of roles, and the functions in the folder of their caller."""
+    """Return whether a frame runs a role's method, or a function from its caller's folder."""
     if frame.f_code.co_name.startswith(("<", "__")) or _in_engine(frame):
         return False
     here, there = (Path(each.f_code.co_filename).parent for each in (frame, caller))
@@ -183,7 +183,7 @@ def listing(calls: Sequence[Call], name_first: bool = True) -> list[TraceLine]:
 
 
 def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[TraceLine]:
-    """Of a helper only the path taken is listed, and only once if it is the same again."""
+    """Yield the lines of a call. For a helper, list only the path taken, and skip repeats."""
     body = source(call.code)
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
     for number, text in body.lines.items():

@@ -1,4 +1,4 @@
-"""A long value as a tree: a log by its slots, a certificate by its signatures."""
+"""Shows a long value as a tree, such as a log's slots or a certificate's signatures."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from playground.text.signatures import brief
 from playground.values import Map, naturally, parts_of
 
 GLANCE = 56
-"""Characters of a value that is read at a glance."""
+"""The length up to which a value stays on one line."""
 
 
 def branches_of(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
-    """A line for each part of a long value, and whether the value `before` lacked that part."""
+    """Yield a line for each part of a long value, and whether that part is new since `before`."""
     parts, old = _parts(value), _parts(before, whole=True)
     for number, (name, part) in enumerate(parts, start=1):
         fork, stem = ("└ ", "  ") if number == len(parts) else ("├ ", "│ ")
@@ -25,7 +25,7 @@ def branches_of(value: Any, before: Any) -> Iterator[tuple[str, bool]]:
 
 
 def summary(value: Any) -> str:
-    """What stands above its parts."""
+    """Return the heading above a value's parts."""
     if isinstance(value, Signed):
         return brief(value)
     if parts_of(value) is not None:
@@ -34,8 +34,10 @@ def summary(value: Any) -> str:
 
 
 def _parts(value: Any, whole: bool = False) -> list[tuple[str, Any]]:
-    """With their names; none of a short value, unless it has signatures inside a signature, which
-    its brief form leaves out."""
+    """Return the named parts of a value.
+
+    A short value has none, unless it contains nested signatures, which its brief form omits.
+    """
     if not (whole or len(brief(value)) > GLANCE or _nested(value)):
         return []
     if isinstance(value, Signed):

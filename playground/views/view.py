@@ -1,4 +1,4 @@
-"""What a screen shows of a moment, as plain rows.  Both shells draw these; neither asks a world."""
+"""Plain rows that describe a state. The TUI and the CLI render these, not the world."""
 
 from __future__ import annotations
 
@@ -79,18 +79,18 @@ class NodeView(Record):
 
     @property
     def has_timers(self) -> bool:
-        """Whether the node has a clock or may ever set a timer."""
+        """Whether the node has a clock or can set a timer."""
         events = (e for part in kinds(self.node) for e in part.handlers) if self.node else ()
         return bool(self.clock or self.timers) or any(issubclass(e, Timer) for e in events)
 
     @property
     def outcome(self) -> str:
-        """ "★ Decided A", "★ Acquired 1 · Lost 1", or "" """
+        """The node's outputs, such as "★ Decided A" or "★ Acquired 1 · Lost 1"; or ""."""
         return f"★ {self.decision}{' · ' * bool(self.since)}{self.since}" if self.decision else ""
 
 
 def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -> NodeView:
-    """The node of this name, with what changed since `before`."""
+    """Return the view of a node, marking changes since `before`."""
     before = before or now
     node, old = now.world.nodes[pid], before.world.nodes[pid]
     pane = _pane(now.world, pid)
@@ -127,7 +127,7 @@ def _pane(world: World, pid: Pid) -> Pane:
 
 
 def fates(views: Sequence[NodeView]) -> Line:
-    """ "r0 ✖ down   p1,p2 ★ Decided A": what the frames of their panes would say."""
+    """Summarize crashes, corruptions and decisions: "r0 ✖ down   p1,p2 ★ Decided A"."""
     facts = [(view.pid, "✖ down") for view in views if not view.up]
     facts += [(view.pid, "☠ corrupt") for view in views if view.corrupt]
     facts += [(view.pid, view.outcome) for view in views if view.decision]
@@ -138,13 +138,13 @@ def fates(views: Sequence[NodeView]) -> Line:
 
 
 def _clock(time: Time, pid: Pid) -> str:
-    """What the node's clock shows, and at which rate it goes if that is not as it should be."""
+    """Return the node's clock reading, with its rate if that is not 1."""
     rate = time.clocks[pid].rate
     return f"clock {short(time.local(pid))}" + (f" ×{short(rate)}" if rate != 1 else "")
 
 
 class NodeViews:
-    """The views of all nodes of a session, each made anew only if the node is another one."""
+    """A cache of the views of a session's nodes. A view is rebuilt only when its inputs change."""
 
     def __init__(self) -> None:
         self._known: dict[Pid, tuple[tuple[object, ...], NodeView]] = {}
@@ -152,7 +152,9 @@ class NodeViews:
     def of(
         self, session: Session, before: State, now: State | None = None
     ) -> tuple[list[NodeView], dict[Pid, int | None]]:
-        """Every node with what changed since `before`; and since when those are down that are."""
+        """Return every node's view with changes since `before`, and the crash step of each down
+        node.
+        """
         now = now or session.state
         old, new = before.world, now.world
         rest = (
@@ -177,13 +179,13 @@ class NodeViews:
 
 
 def _moved(last: World, now: World) -> set[Pid]:
-    """The nodes that a step was about.  The end of a round is about none in particular."""
+    """Return the nodes that a step affected. The end of a round affects none in particular."""
     changed = {pid for pid in now.rules.pids if last.nodes[pid] is not now.nodes[pid]}
     return (changed if len(changed) <= 2 else set()) | (last.down ^ now.down)
 
 
 def role_name(node: Role) -> str:
-    """ "acceptor", "two faced", or "acceptor, bug StalePromise"."""
+    """Return a node's role in words, such as "acceptor" or "acceptor, bug StalePromise"."""
     kind = type(node)
     if "__breaks__" in vars(kind):
         return f"{_words(kind.__mro__[1])}, bug {kind.__name__}"
@@ -195,54 +197,57 @@ def _words(kind: type[Role]) -> str:
 
 
 def say(event: ProtocolEvent) -> str:
-    """The name and label of an event: "Vote term 7 · granted"."""
+    """Return the name and label of an event: "Vote term 7 · granted"."""
     return visible(describe(event))
 
 
 def positional(event: ProtocolEvent) -> str:
-    """The name and field values of an event, for output that programs read: "Vote 7 true"."""
+    """Return an event's name and field values for machine-readable output: "Vote 7 true"."""
     return " ".join([type(event).__name__, *map(brief, event)])
 
 
 def spelled(event: ProtocolEvent) -> str:
-    """With the names of its fields, as it can be typed: "Accept n=(1,p1) value=A"."""
+    """Return an event in command syntax, with field names: "Accept n=(1,p1) value=A"."""
     pairs = (f"{name}={short(getattr(event, name))}" for name in event.names())
     return " ".join([type(event).__name__, *pairs])
 
 
 def addressed(envelope: Envelope) -> str:
-    """A message as it can be typed after a verb: "Accept p1>a2 n=(1,p1) value=A"."""
+    """Return a message and its link in command syntax: "Accept p1>a2 n=(1,p1) value=A"."""
     kind, _, fields = spelled(envelope.message).partition(" ")
     return f"{kind} {link_text(envelope.src, envelope.dst)} {fields}".rstrip()
 
 
 REFUSALS = ("refused", "refuse", "rejected", "reject", "denied", "deny", "nack", "abort", "no")
-"""What protocols call an answer that says no, at the end of its name."""
+"""The last words of message names that denote a negative reply."""
 
 
 def refuses(event: ProtocolEvent) -> bool:
-    """Is it an answer that says no?"""
+    """Return whether an event is a negative reply."""
     return snake(type(event).__name__).rpartition("_")[2] in REFUSALS
 
 
 def label(event: ProtocolEvent | type[ProtocolEvent]) -> str:
-    """Its name in the paper, unless that says no more: "1a" of Prepare, "" of PREPARE, LEASE_REQ
-    of LeaseReq and SORDER of Order."""
+    """Return an event's name in the paper, or "" if that only repeats its class name.
+
+    Prepare gives "1a". Labels such as PREPARE, LEASE_REQ (for LeaseReq) and SORDER (for Order) give
+    "".
+    """
     kind = event if isinstance(event, type) else type(event)
     same = kind.__name__.lower() in kind.label.lower().replace("_", "").replace("-", "")
     return "" if same else kind.label
 
 
-# ---- what is in flight
+# ---- messages in flight
 
 
 class QueueRow(Record):
     """A message in flight.
 
-    sent   the step that put it on its way
-    flags  "for slots.3" (its layer, where there are many), "held", "copy of m3", "forged", "edited
+    sent   the step that sent it
+    flags  "for slots.3" (its layer, if there are many), "held", "copy of m3", "forged", "edited
            from m3", "replay of m3", "bad tag"
-    why    why it can't be delivered now, or ""
+    why    why it cannot be delivered now, or ""
     """
 
     key: int
@@ -284,7 +289,7 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
 
 
 def in_brief(why: str) -> str:
-    """The reason without what the row says anyway; the preview says it in full."""
+    """Shorten the reason why a message cannot be delivered. The preview shows it in full."""
     if why.startswith(OUT_OF_ORDER):
         return "not first"
     if why.endswith(" is full"):
@@ -295,8 +300,8 @@ def in_brief(why: str) -> str:
 
 
 def origin(flight: InFlightMessage) -> str:
-    """ "copy of m7 · sent at step 4": where a message comes from."""
-    sent = f"sent at step {flight.step}" if flight.step else "sent on starting"
+    """Describe where a message comes from: "copy of m7 · sent at step 4"."""
+    sent = f"sent at step {flight.step}" if flight.step else "sent at startup"
     return f"{flight.origin} · {sent}" if flight.origin else sent
 
 
@@ -314,8 +319,12 @@ SIGNS: dict[Word, str] = {
 
 
 class PropertyRow(Record):
-    """A property with its verdict; `step` and `why` tell of the step that broke it, and `bug`
-    whether nothing excuses that, and `left` which assumptions the run had left by then."""
+    """A property with its verdict.
+
+    step, why  the step that violated it, and the explanation
+    bug        whether the violation happened within the model
+    left       the assumptions that the run had broken by then
+    """
 
     name: str
     ids: tuple[str, ...]
@@ -333,7 +342,7 @@ class PropertyRow(Record):
 
 
 def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
-    """The verdicts that need no look at past or future: a goal is reached, or still open."""
+    """Return the verdicts that need no lookahead: a goal is either reached or open."""
     broken = {b.property for b in state.broken}
     words: dict[str, Word] = {}
     for p in properties:
@@ -347,7 +356,7 @@ def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]
 
 
 def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]:
-    """Every property, in the order of the protocol."""
+    """Return a row for every property, in the protocol's order."""
     state = session.state
     broken = {b.property: b for b in state.broken}
     found = []
@@ -361,7 +370,7 @@ def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]
 
 
 def judged(row: PropertyRow) -> str:
-    """What to make of a violated property."""
+    """Explain whether a violation is a bug."""
     if row.bug:
         return "BUG: every assumption of the model held"
     if not row.left:
@@ -370,7 +379,7 @@ def judged(row: PropertyRow) -> str:
 
 
 def _excluded(breach: str) -> str:
-    """ "2 traitors > 1" in words."""
+    """Put a broken bound such as "2 traitors > 1" into words."""
     faults, _, bound = breach.rpartition(" > ")
     if not (faults[:1].isdigit() and bound.isdigit()):
         return breach
@@ -378,7 +387,7 @@ def _excluded(breach: str) -> str:
 
 
 def badges(possible: Sequence[str]) -> Line:
-    """The classes of detectors, and which of them fit what was told, if no more is: "✓P ✗S"."""
+    """Show which failure detector classes are consistent with the outputs so far: "✓P ✗S"."""
     cells: list[Cell] = [("detector so far ", "dim")]
     for name, letter in LETTERS.items():
         sign, tag = ("✓", "good") if name in possible else ("✗", "dim")
@@ -386,18 +395,17 @@ def badges(possible: Sequence[str]) -> Line:
     return tuple(cells)
 
 
-# ---- the model, and what happened
+# ---- the model, and descriptions of steps
 
 
 def assumptions(world: World) -> str:
-    """ "async · lossy dup reorder · crashes 0/1": what the theory allows, in a few words, and how
-    much of it has been used."""
+    """Summarize the model and the faults used so far: "async · lossy dup reorder · crashes 0/1"."""
     model = world.rules.model
     brief = {"duplicating": "dup", "reordering": "reorder"}
     links = " ".join(brief.get(link, link) for link in model.links) or "reliable links"
     down = len(world.down.intersection(counted(world)))
     crashes = f"crashes {down}/{model.crashes}"
-    if model.byzantine and down > model.crashes:  # the others count as traitors who keep silent
+    if model.byzantine and down > model.crashes:  # extra crashes count as Byzantine
         faulty = len((world.down | world.corrupt).intersection(counted(world)))
         crashes = f"faulty {faulty}/{model.crashes + bearable(world)}"
     parts = [model.timing, links, crashes, *spent(world)]
@@ -409,7 +417,7 @@ def assumptions(world: World) -> str:
 
 
 def spent(world: World) -> list[str]:
-    """How many traitors there are of those that can be borne, and how much time has passed."""
+    """Return the number of Byzantine nodes against the tolerated number, and the elapsed time."""
     model, liars = world.rules.model, len(world.corrupt.intersection(counted(world)))
     parts = []
     if model.byzantine or liars:
@@ -420,7 +428,7 @@ def spent(world: World) -> list[str]:
 
 
 def _enough(model: Model, world: World, liars: int) -> str:
-    """ ", n=4 > 3f": are there as many nodes as it takes?"""
+    """Compare the node count with the resilience bound: ", n=4 > 3f"."""
     if not model.resilience:
         return ""
     n = len(counted(world))
@@ -429,7 +437,7 @@ def _enough(model: Model, world: World, liars: int) -> str:
 
 
 def happened(event: StepRecord) -> str:
-    """One step in one sentence, after its command."""
+    """Summarize the effects of a step in one line."""
     parts = [event.note] if event.discarded else []  # first, so that a narrow line shows it
     if event.what is not None and event.src:
         parts.append(f"{say(event.what)} {event.src}>{event.dst}")
@@ -438,18 +446,18 @@ def happened(event: StepRecord) -> str:
     if event.sent and event.action not in ("forge", "replay", "duplicate", "edit"):
         parts.append(event.sends)
     elif event.sent:
-        parts.append(f"now {' '.join(f.name for f in event.sent)} is in flight")
+        parts.append(f"{' '.join(f.name for f in event.sent)} is now in flight")
     parts += [f"{who}: {told}" for who, told in at_once((p, say(o)) for p, o in event.told)]
     parts += [event.note] if event.note and not event.discarded else []
     if isinstance(event.done, Crash) and event.done.after is not None:
-        parts.append(f"{event.pid} is up till the middle of its next step")
-    parts += [f"outside: {what}" for what in event.outside]
+        parts.append(f"{event.pid} will crash during its next step")
+    parts += [f"outside the model: {what}" for what in event.outside]
     parts += [f"VIOLATED {name}: {why}" for name, why in event.broken]
     return " · ".join(parts)
 
 
 def at_once(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:
-    """("l1,l2", "r 1 → 2"): what is the same at several nodes is told once."""
+    """Group the nodes that share a fact: ("l1,l2", "r 1 → 2")."""
     nodes: dict[str, list[Pid]] = {}
     for pid, fact in facts:
         nodes.setdefault(fact, []).append(pid)
@@ -457,7 +465,7 @@ def at_once(facts: Iterable[tuple[Pid, str]]) -> list[tuple[str, str]]:
 
 
 def down_since(history: History, pid: Pid) -> int | None:
-    """The step at which a node that is down went down; None if it was so from the beginning."""
+    """Return the step at which a node crashed, or None if it has been down from the start."""
     since: int | None = None
     for step, down in history.branch.downs_until(history.step):
         if pid not in down:

@@ -1,1 +1,1 @@
-"""What lies over a screen until it is closed: lists, forms, pages, the progress of long work."""
+"""Modal dialogs: lists, forms, pages and progress bars."""

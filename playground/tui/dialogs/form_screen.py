@@ -1,4 +1,4 @@
-"""A form on the screen: typed fields, checked at each key, and the command that they come to."""
+"""The form dialog: typed fields, validated on each key press, and the resulting command."""
 
 from __future__ import annotations
 
@@ -26,15 +26,15 @@ from playground.views.hues import Hues
 Making = Callable[[dict[str, str]], Form]
 Looking = Callable[[Form, dict[str, str]], list[Line]]
 Submit = Callable[[str], str | None]
-"""Does what a line says; returns what is wrong with it, if anything."""
+"""Executes a command and returns the error message, if any."""
 Used = dict[str, list[str]]
-"""What was filled in lately, newest first, by the key of the field."""
+"""Recently entered values by field key, newest first."""
 
 COLUMNS = 80
-"""Inside the frame, on a wide screen."""
+"""The width inside the frame on a wide screen."""
 
 APART = 8
-"""Rows around the form, of its frame and its keys, and between its parts."""
+"""The rows taken by the form's margins, frame, key hints and gaps."""
 
 KEYS = (
     ("enter", "apply", "submit"),
@@ -44,20 +44,19 @@ KEYS = (
 ONE = (("← →", "choose", "focused.move(1)"),)
 MANY = (
     ("← →", "move", "focused.move(1)"),
-    ("space", "in or out", "focused.take"),
+    ("space", "toggle", "focused.take"),
     ("*", "all", "focused.take_all"),
 )
-TURN = (("← →", "something else", "focused.move(1)"),)
+TURN = (("← →", "change", "focused.move(1)"),)
 FREE = (("pgup pgdn", "earlier values", "earlier"),)
-"""Keys of a field: one of several choices, as many of them as one likes, one after the other, and
-free text."""
+"""The key hints for single-choice, multiple-choice, dial and free-text fields."""
 
 BRIEF = 16
-"""Letters of hints that leave room to the fields."""
+"""The hint length up to which fields get extra width."""
 
 
 class FormScreen(Over[None]):
-    """Nothing is lost while a form is wrong: it stays open and says why."""
+    """A form dialog. On an error it stays open, keeps its values and shows the message."""
 
     CSS_PATH = "form_screen.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -76,9 +75,11 @@ class FormScreen(Over[None]):
         used: Used | None = None,
         advice: Sequence[Line] = (),
     ) -> None:
-        """`look` says what would come of it, under the fields; `used` is what was filled in lately,
-        and is added to; `advice` comes before all other notes.
-        Raises BadInput if there is nothing to fill in."""
+        """Build the dialog. Raises BadInput if there is nothing to fill in.
+
+        `look` previews the command's effect below the fields. `used` holds recent values and is
+        updated. `advice` comes before all other notes.
+        """
         super().__init__()
         self._make = make
         self._submit = submit
@@ -99,7 +100,7 @@ class FormScreen(Over[None]):
             yield Hints(*KEYS)
 
     def on_mount(self) -> None:
-        self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # as in what it lies over
+        self.hues = getattr(self.app.screen_stack[-2], "hues", None)  # from the screen below
         self.query_one("#form").border_title = Content(visible(self.form.title))
         self.query_one("#spelled", Lines).can_focus = False
         self.query_one("#notes", Prose).can_focus = False
@@ -110,7 +111,7 @@ class FormScreen(Over[None]):
         self._check()
 
     def on_descendant_focus(self) -> None:
-        """The keys below are those of the field that has them."""
+        """Show the key hints for the focused field."""
         entry = self.focused
         own: Sequence[tuple[str, str, str]] = FREE
         if isinstance(entry, Picks):
@@ -123,7 +124,7 @@ class FormScreen(Over[None]):
         return [FieldRow(f, [*used.get(f.key, ()), *f.recent], brief) for f in fields]
 
     def _focus_first(self) -> None:
-        """On the first field that is not filled yet, else on the first one."""
+        """Focus the first unset choice field, or else the first field."""
         rows = list(self.query(FieldRow))
         empty = [r for r in rows if not r.field.value and (r.field.many or r.field.choices)]
         (empty or rows)[0].entry.focus()
@@ -141,14 +142,14 @@ class FormScreen(Over[None]):
         self._check()
 
     async def _make_anew(self, steering: str) -> None:
-        """The other fields depend on the one that has changed."""
+        """Rebuild the form after a change to a field on which others depend."""
         self._noted = 0
         try:
             self.form = self._make(self.filled)
         except BadInput as error:
             self._problem(error.sentence)
             return
-        self.filled |= self.form.values()  # what has no field now may have one again
+        self.filled |= self.form.values()  # keep values whose fields may return
         self.query_one("#form").border_title = Content(visible(self.form.title))
         fields = self.query_one("#fields")
         with self.app.batch_update():
@@ -171,7 +172,7 @@ class FormScreen(Over[None]):
             if self._look and not problems:
                 notes += self._look(self.form, self.filled)
         except Unfinished:
-            pass  # which has been said
+            pass  # already reported above
         except BadInput as error:
             notes = [line(("✗ ", "bad"), (visible(error.sentence), "bad"))]
         said = [line((":", "dim"), (visible(each), "code")) for each in spelled.splitlines()]
@@ -184,8 +185,10 @@ class FormScreen(Over[None]):
         self._notes([line(("✗ ", "bad"), (visible(sentence), "bad"))])
 
     def _notes(self, notes: Sequence[Line], spelled: int = 1) -> None:
-        """As many as there is room for beside the fields and the command of so many lines.  Their
-        room does not shrink, else the form would jump at each key."""
+        """Show as many notes as fit with the fields and a command of `spelled` lines.
+
+        Their area never shrinks, or the form would jump on each key press.
+        """
         rows = self.app.size.height - min(spelled, 8) - APART
         fields = sum(max(row.outer_size.height, 1) for row in self.query(FieldRow))
         self.query_one("#fields").styles.max_height = max(rows - 2, 3)
@@ -197,7 +200,7 @@ class FormScreen(Over[None]):
         prose.say(notes)
 
     def action_earlier(self) -> None:
-        """What was in the free field with the keys before."""
+        """Recall an earlier value of the focused text field."""
         if isinstance(self.focused, TextEntry):
             self.focused.action_older(1)
 
@@ -236,7 +239,7 @@ class FormScreen(Over[None]):
 
 
 class TextEntry(Input):
-    """Free text; page up and page down walk through what was there before."""
+    """A free-text field. Page up and page down browse its earlier values."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("pageup", "older(1)", "earlier value", show=False),
@@ -244,7 +247,7 @@ class TextEntry(Input):
     ]
 
     def __init__(self, value: str, before: Sequence[str]) -> None:
-        """`before` is newest first."""
+        """`before` holds the earlier values, newest first."""
         super().__init__(value, compact=True, select_on_focus=True)
         self._values = list(dict.fromkeys([value, *before]))
         self._at = 0
@@ -256,10 +259,10 @@ class TextEntry(Input):
 
 
 class FieldRow(Horizontal):
-    """The name of a field, what stands in it, and what is wrong with that."""
+    """A field's name, its input, and its hint or error."""
 
     def __init__(self, field: FormField, before: Sequence[str], brief: bool) -> None:
-        """Is there room for a long value, as hints are `brief`?"""
+        """If all hints are `brief`, the input gets more width."""
         super().__init__(classes=f"{'-brief' * brief} {'-dial' * field.dial}")
         self.field = field
         self.entry: Input | Picks

@@ -1,4 +1,4 @@
-"""Jump mode: a letter over each part of the screen, and the keys go to the one that is pressed."""
+"""Jump mode, which labels each part of the screen with a letter that focuses it."""
 
 from __future__ import annotations
 
@@ -19,20 +19,20 @@ from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.nodes import Nodes
 
 RESTING = "asdfghjkl"
-"""The keys on which the fingers rest."""
+"""The home row."""
 
 LETTERS = RESTING + "".join(c for c in ascii_lowercase if c not in RESTING) + ascii_uppercase
 
 
 class Goal(NamedTuple):
-    """A part of the screen, and the action that leads there."""
+    """A region of the screen and the action that focuses it."""
 
     region: Region
     action: str
 
 
 class Jump(Over[str]):
-    """Returns the action of the goal that was chosen, "" for none."""
+    """The jump overlay. Returns the chosen target's action, or "" for none."""
 
     CSS_PATH = "jump.tcss"
 
@@ -44,16 +44,16 @@ class Jump(Over[str]):
         for letter, goal in self._goals.items():
             label = Static(f" {letter} ", id=f"jump-{letter}", classes="jump", markup=False)
             place = goal.region
-            framed = place.height > 2  # then it covers nothing that is to be read
+            framed = place.height > 2  # on the frame, the label covers no text
             label.styles.offset = (place.right - 4 if framed else place.x, place.y)
             yield label
-        yield Static("a letter jumps there   esc stays", id="jump-keys", markup=False)
+        yield Static("press a letter to jump   esc cancels", id="jump-keys", markup=False)
 
     def on_mount(self) -> None:
         self._placed = self.app.size
 
     def on_key(self, event: events.Key) -> None:
-        """No other key does anything: it was meant for this."""
+        """Jump on a target's letter, and swallow all other keys."""
         event.stop()
         event.prevent_default()
         if event.key in self._goals:
@@ -62,20 +62,20 @@ class Jump(Over[str]):
             self.dismiss("")
 
     def on_click(self, event: events.Click) -> None:
-        """To what stands under the mouse; the smallest, as one may lie in another."""
+        """Jump to the smallest target under the mouse, since targets may be nested."""
         under = [g for g in self._goals.values() if g.region.contains_point(event.screen_offset)]
         under.sort(key=lambda goal: goal.region.area)
         self.dismiss(under[0].action if under else "")
 
     def on_resize(self, event: events.Resize) -> None:
-        """The parts of the screen are somewhere else now."""
+        """Close the overlay, because the targets have moved."""
         if event.size != self._placed:
-            self._placed = event.size  # as there may be more such events before it is gone
+            self._placed = event.size  # more resize events may follow
             self.dismiss("")
 
 
 def goals(screen: Screen[None]) -> list[Goal]:
-    """What is in sight of the play screen: tabs, nodes, the other panes, and the verdicts."""
+    """Return the play screen's visible targets: tabs, nodes, other panes and the verdicts."""
     tabs = screen.query_one(Tabs)
     found = [Goal(region, action) for region, action in tabs.places()]
     for index, node in enumerate(screen.query_one(Nodes).panes):
@@ -87,7 +87,7 @@ def goals(screen: Screen[None]) -> list[Goal]:
 
 
 def _seen(widget: Widget) -> Region:
-    """Where it is to be seen; an empty region if it is not."""
+    """Return a widget's visible region, which is empty if it is hidden."""
     try:
         found = widget.screen.find_widget(widget)
     except NoWidget:

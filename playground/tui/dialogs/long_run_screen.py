@@ -1,4 +1,4 @@
-"""Something long under way, in front of the screen: how far it is, and that esc stops it."""
+"""The progress dialog for a long task, which esc stops."""
 
 from __future__ import annotations
 
@@ -21,11 +21,12 @@ if TYPE_CHECKING:
     from playground.session.long_run import LongTask
 
 PART, BREATH = 0.06, 0.01
-"""Seconds of working at once, and that keys and drawing have before more of it."""
+"""The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 SHORT = 0.2
-"""Seconds of work that something may take without a word of how far it is.  Those that others have
-the processor for do not count: what is short is so on a busy machine, too."""
+"""The CPU time in seconds that a task may take without a progress dialog. CPU time is used so that
+a short task also counts as short on a busy machine.
+"""
 
 COLUMNS = 56
 
@@ -33,12 +34,12 @@ thread_time = getattr(time, "thread_time", perf_counter)  # a browser has no clo
 
 
 def stops(key: str, does: str) -> Line:
-    """Esc ends it there; and what may be done then."""
+    """Return the hint that esc stops the task, and what `key` does afterwards."""
     return line(("stops here; then ", "dim"), (f"{key} ", "key"), (does, "dim"))
 
 
 def soon(work: LongTask[Any]) -> bool:
-    """Do it for a moment: is it over?  Raises BadInput."""
+    """Run a task briefly and return whether it has finished. Raises BadInput."""
     until = thread_time() + SHORT
     while not work.over and (left := until - thread_time()) > 0:
         work.go_on(left)
@@ -46,7 +47,7 @@ def soon(work: LongTask[Any]) -> bool:
 
 
 class LongRunScreen(Over[str]):
-    """Returns what was wrong with the work, or ""."""
+    """Runs a task with a progress bar. Returns its error message, or ""."""
 
     CSS_PATH = "long_run_screen.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -54,10 +55,10 @@ class LongRunScreen(Over[str]):
     ]
 
     def __init__(self, work: LongTask[Any], esc: Line = ()) -> None:
-        """`esc` is what that key does, if it is not what it does on the play screen."""
+        """`esc` describes that key's effect, if it differs from the play screen's."""
         super().__init__()
         self._work = work
-        self._esc = esc or stops(key_of("undo_all"), "undoes it all")
+        self._esc = esc or stops(key_of("undo_all"), "undoes the whole command")
         self._wrong = ""
         self._begun = perf_counter()
         self._first = work.done
@@ -73,7 +74,7 @@ class LongRunScreen(Over[str]):
         self.set_timer(BREATH, self._go_on)
 
     def on_unmount(self) -> None:
-        """Also when the app ends meanwhile what was done stands in the journal."""
+        """End the task, so that its steps reach the journal even if the app exits."""
         self._work.end()
 
     def action_stop(self) -> None:
@@ -83,7 +84,9 @@ class LongRunScreen(Over[str]):
         self.action_stop()
 
     def _go_on(self) -> None:
-        """Also below another screen; but it can't be taken away from there."""
+        """Run one slice. Work continues below another screen, but the dialog closes only when on
+        top.
+        """
         if not (self._work.over or self._wrong):
             try:
                 self._work.go_on(PART)
@@ -101,7 +104,7 @@ class LongRunScreen(Over[str]):
         new = done - self._first
         left = (perf_counter() - self._begun) * (total - done) / new if new else 0
         told = f"{done:,} of {total:,} steps"
-        told += f", {left:.0f} s to go" if left >= 1 else ""
+        told += f", {left:.0f} s left" if left >= 1 else ""
         full = min(done * COLUMNS // max(total, 1), COLUMNS)
         bar: Line = line(("━" * full, "now"), ("─" * (COLUMNS - full), "frame"))
         self.query_one("#progress", Lines).show(

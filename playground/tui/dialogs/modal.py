@@ -1,4 +1,4 @@
-"""What lies over the screen, until it is chosen or closed."""
+"""The base class of modal dialogs."""
 
 from __future__ import annotations
 
@@ -7,11 +7,12 @@ from textual.screen import ModalScreen, ScreenResultType
 
 
 class Over(ModalScreen[ScreenResultType]):
-    """It goes once: the second click of two, or a key after it, may still be on its way here, and
-    would take down what lies below."""
+    """A dialog that closes only once. Otherwise a queued second click or key press would also close
+    the screen below it.
+    """
 
     def on_mount(self) -> None:
-        """Notices about what was before would lie over it."""
+        """Clear old notifications, which would cover the dialog."""
         self.app.clear_notifications()
 
     def dismiss(self, result: ScreenResultType | None = None) -> AwaitComplete:

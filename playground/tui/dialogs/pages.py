@@ -1,4 +1,4 @@
-"""Pages that lie over the screen: help, the verdicts with what they rest on, all about a node."""
+"""The content of the pages shown over the screen: help, verdicts, node details and history."""
 
 from __future__ import annotations
 
@@ -32,72 +32,72 @@ from playground.views.view import assumptions, judged, node_view, property_rows
 SIGNS = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
     ("■", "a field on disk: it survives a crash"),
-    ("▸ ←", "a field that has just changed, and what it was"),
+    ("▸ ←", "a field that has just changed, and its previous value"),
     ("+6", "entries that do not fit; enter on the node shows them"),
     ("2/3", "votes received, and votes needed for a quorum"),
     ("▰▰▱", "the time left on a timer in a live run"),
-    ("+{ } -{ }", "what has just come to a long collection, and what has gone"),
-    ("◷ +2", "a timer, and what the node's clock will show when it goes off; two more are set"),
+    ("+{ } -{ }", "entries just added to and removed from a long collection"),
+    ("◷ +2", "a timer, with its deadline on the node's clock; two more timers are set"),
     ("★", "what the node decided; in the diagram, any output; in the cluster view, a leader"),
     ("┃ ○─▶", "in the cluster view: a partition, and messages from ○ to each arrowhead"),
-    ("✖ ┊", "down"),
-    ("☠", "corrupt: its keys are yours"),
-    ("✂", "crashes in the middle of its next step"),
+    ("✖ ┊", "a crashed node"),
+    ("☠", "a Byzantine node: you control it and hold its keys"),
+    ("✂", "a node that will crash in the middle of its next step"),
     ("● ○", "in the diagram: a node ran; it ignored or rejected the message"),
     ("╌", "in the diagram: a message that was overtaken, or has missed its round"),
-    ("×", "a message lost"),
-    ("‶", "a copy, or an old message again"),
+    ("×", "a lost message"),
+    ("‶", "a duplicated or replayed message"),
     ("!", "a forgery"),
     ("~", "an edit"),
-    ("‖", "a message that is held"),
-    ("◆ ↑ ↓ ·", "in the diagram: the chosen step, its causes, what it caused, concurrent steps"),
-    ("═ ─ ║", "links are cut, or mended; some are cut now"),
-    ("◌", "what a failure detector says, or a clock that is set"),
-    ("━ ● ◇", "below the diagram: the run, the present moment, the chosen step"),
-    ("⚑ ┴", "a bookmark; another branch leaves here"),
-    ("█▌", "in the diagram from far away: how many steps the node took"),
-    ("┄", "a round is over, or time has passed"),
+    ("‖", "a held message"),
+    ("◆ ↑ ↓ ·", "in the diagram: the selected step, its causes, its effects, concurrent steps"),
+    ("═ ─ ║", "links are cut; links are healed; a partition is in effect"),
+    ("◌", "a failure detector's output, or a clock change"),
+    ("━ ● ◇", "below the diagram: the run, the current step, the selected step"),
+    ("⚑ ┴", "a bookmark; another branch forks here"),
+    ("█▌", "in the zoomed-out diagram: how many steps the node took"),
+    ("┄", "a round has ended, or time has passed"),
     ("✓ ✗", "holds or reached; violated"),
-    ("⊘", "blocked: not even a fair run gets there"),
-    ("↻", "livelock: the run goes round in a circle"),
+    ("⊘", "blocked: not even a fair run reaches the goal"),
+    ("↻", "livelock: the run repeats a cycle without progress"),
     ("…", "open: not reached yet"),
-    ("bivalent A|B", "either can still be decided, by what is under way and one timeout at most"),
-    ("A-valent", "in this way only A can still be decided; else there is no decision"),
-    ("valence ?", "that is not known, within 200,000 states"),
-    ("P S ◇P ◇S Ω", "detectors: perfect, strong, eventually so, Omega; ✓ what it could be so far"),
+    ("bivalent A|B", "either can still be decided, by messages in flight and at most one timeout"),
+    ("A-valent", "within the same bounds, only A can still be decided"),
+    ("valence ?", "the valence was not determined within 200,000 states"),
+    ("P S ◇P ◇S Ω", "failure detectors: (eventually) perfect or strong, Omega; ✓ still possible"),
 )
 
 
 KEYS = 13
-"""Columns that keys have on a page of help at least."""
+"""The minimum width of the key column on a help page."""
 
 PANES = {
-    "nodes": "The nodes: what each remembers. ■ is on disk, ▸ has just changed, ← is what it was. "
-    "The keys for nodes mean the selected one; a click selects, a double click tells all about it, "
-    "the right button offers what can be done to it.",
-    "picture": "What a lecture would draw of this protocol, such as ballots against acceptors, or "
-    "operations over time. What has just changed is marked.",
-    "queue": "The messages in flight: what can happen next, and why some of it can't. An age is in "
-    "steps, and ‶ m7 a copy of m7. The keys for messages mean the highlighted one; a double click "
-    "delivers, ctrl and a click marks, the right button offers the rest.",
-    "effect": "What the highlighted message would do: what changes, and the code that says why. ▸ "
-    "are the lines that would run.",
-    "story": "The script: what is told, what is asked, and what was done. A click on an underlined "
-    "term explains it, and a double click elsewhere goes on.",
-    "diagram": "The steps of this line, also those that were undone. The chosen one is marked with "
-    "its causes and what it caused. A double click travels to a step; the lower edge is a slider "
-    "of the whole run; ctrl and the wheel zoom. What is forged or replayed is the message of the "
-    "chosen step.",
-    "log": "What was done, as it can be typed and copied into a scenario.",
+    "nodes": "The state of each node. ■ marks a field on disk, ▸ a change and ← the previous "
+    "value. Node keys act on the selected node. Click to select a node, double-click for its "
+    "details, or right-click for its actions.",
+    "picture": "The protocol as a lecturer would draw it, such as ballots against acceptors, or "
+    "operations over time. Recent changes are marked.",
+    "queue": "The messages in flight, with the reason if one cannot be delivered. Ages are in "
+    "steps, and ‶ m7 marks a duplicate of m7. Message keys act on the highlighted message. "
+    "Double-click to deliver, ctrl-click to mark, or right-click for other actions.",
+    "effect": "A preview of delivering the highlighted message: its effects and the handler's "
+    "code. ▸ marks the lines that would run.",
+    "story": "The script's narration, questions and commands. Click an underlined term for its "
+    "definition, or double-click elsewhere to continue.",
+    "diagram": "The steps of the current branch, including undone ones. The selected step is "
+    "marked with its causes and effects. Double-click to go to a step, drag along the lower edge "
+    "to move through the run, or zoom with ctrl and the wheel. Forge and replay start from the "
+    "selected step's message.",
+    "log": "The commands so far, ready to be typed again or copied into a scenario.",
 }
-"""What there is to say of each, by its name on the screen."""
+"""The help text of each pane, by its id."""
 
 
 def pane_help(pane: Widget | None) -> list[Item]:
-    """What the pane is about that has the keys, and the keys that it has of its own."""
+    """Return the help for the focused pane, with its own keys."""
     if pane is None or pane.id not in PANES:
         return []
-    items = [Item(line(("Here", "strong"))), Item(line("  ", PANES[pane.id]), "", 2)]
+    items = [Item(line(("This pane", "strong"))), Item(line("  ", PANES[pane.id]), "", 2)]
     kinds = [k for k in type(pane).__mro__ if issubclass(k, Widget) and k not in Lines.__mro__]
     own = [b for k in kinds for b in vars(k).get("BINDINGS", ()) if isinstance(b, Binding)]
     keys = {" ".join(map(printed, b.key.split(","))): b.description for b in own}
@@ -107,7 +107,7 @@ def pane_help(pane: Widget | None) -> list[Item]:
 
 
 class _Row(NamedTuple):
-    """A row of the help; `id` is the action that is chosen with it, "" for none."""
+    """A row of the help. `id` is the action that choosing it runs, or ""."""
 
     group: str
     keys: str
@@ -117,7 +117,7 @@ class _Row(NamedTuple):
 
 
 def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
-    """A row for each action; those that differ by a number alone, as votes do, share one."""
+    """Yield a row per action. Actions that differ only by a number, such as votes, share a row."""
     for _, alike in groupby(actions, key=lambda a: (a.id.partition("(")[0], a.help)):
         first, *others = alike
         keys = " ".join(printed(key) for key in first.pressed.split(","))
@@ -129,7 +129,7 @@ def _rows(actions: Iterable[UserAction]) -> Iterator[_Row]:
 
 
 def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list[Item]:
-    """The pane that has the keys; every action with its keys, by groups; commands; signs."""
+    """Return the help: the focused pane, all actions by group, commands, symbols and terms."""
     items = pane_help(pane)
     rows = [*_rows(offered(actions))]
     keys = max(KEYS, *(len(row.keys) for row in rows))
@@ -145,14 +145,14 @@ def help_page(actions: Iterable[UserAction], pane: Widget | None = None) -> list
         moving = f"  {'↑ ↓ home end':<{keys}} "
         items.append(Item(line((moving, "key"), "move; ", ("tab ", "key"), "next pane")))
     items += _commands(rows)
-    items.append(Item(line(("Signs", "strong"))))
+    items.append(Item(line(("Symbols", "strong"))))
     for sign, meaning in SIGNS:
         items.append(Item(line((f"  {sign:<{keys}} ", "now"), meaning), "", keys + 3))
     return [*items, *_terms(sorted(TERMS))]
 
 
 def _commands(rows: Sequence[_Row]) -> list[Item]:
-    """The commands that can be typed on a screen with these actions."""
+    """Return the commands that can be typed on a screen with these actions."""
     keys = {row.id: row.keys for row in rows}
     if "command" not in keys:
         return []
@@ -165,7 +165,7 @@ def _commands(rows: Sequence[_Row]) -> list[Item]:
 
 
 def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
-    """Properties, what is violated first; the assumptions and what left them; what the run cost."""
+    """Return the verdict page: properties (violations first), assumptions and the run's cost."""
     tags = {"holds": "good", "reached": "good", "open": "warn"}
     outside = session.outside()
     items = []
@@ -181,8 +181,8 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
             items.append(Item(line((verdict, "dim")), value))
         items.append(Item(line("    ", *prose(row.doc)), value))
     allowed = assumptions(session.world)
-    items.append(Item(line(("The theory assumes ", "strong"), allowed)))
-    items.append(Item(line(("Outside of it ", "strong"), ", ".join(outside) or "nothing")))
+    items.append(Item(line(("Model ", "strong"), allowed)))
+    items.append(Item(line(("Broken assumptions ", "strong"), ", ".join(outside) or "none")))
     spent = cost(session.state)
     kinds = ", ".join(f"{n} {kind}" for kind, n in spent["messages"].items())
     items.append(Item(line(("Messages ", "strong"), f"{spent['total']}: {kinds or 'none'}")))
@@ -194,7 +194,7 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
 
 
 def _terms(terms: Sequence[str]) -> list[Item]:
-    title = line(("What the words mean", "strong"), ("; enter plays an example", "dim"))
+    title = line(("Glossary", "strong"), ("; enter plays an example", "dim"))
     told = [_term(term) for term in terms]
     return [Item(()), Item(title), *told] if told else []
 
@@ -208,15 +208,14 @@ def _example(term: str) -> str:
 
 
 def term_page(term: str) -> list[Item]:
-    """What it means, and the way to a scenario that shows it."""
+    """Return a term's definition and a link to an example scenario."""
     title = scenarios.title(scenarios.find(TERMS[term].scenario))
     example = line(("Example: ", "dim"), (title, "key"))
     return [Item(each, _example(term), 0) for each in (line(TERMS[term].meaning), (), example)]
 
 
 def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
-    """Every field in full, with what it was at the step `since` if that is something else; and what
-    can be done to the node."""
+    """Return a node's page: all its fields, its changes since step `since`, and its actions."""
     before = session.history.at(min(since, session.state.step))
     view = node_view(pid, before, session.state)
     old, new = (
@@ -243,11 +242,11 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
 
 
 def history_page(session: Session) -> list[Item]:
-    """Where one can go, and what has changed since moments that have a name."""
+    """Return the history page: branches, bookmarks, and links to the changes since each."""
     history = session.history
     items = [Item(line(("Branches; enter goes to the end of one", "strong")))]
     items += [Item(cells, f":goto {where}", 16) for cells, where in branches(history)]
-    items += [Item(()), Item(line(("Bookmarks; enter goes there, b makes one", "strong")))]
+    items += [Item(()), Item(line(("Bookmarks; enter goes to one, b adds one", "strong")))]
     for name, (branch, step) in history.bookmarks.items():
         told = line((f"  {name:<14}", "name"), (f" step {step} of branch {branch.number}", "dim"))
         items.append(Item(told, f":goto {name}"))
@@ -255,18 +254,18 @@ def history_page(session: Session) -> list[Item]:
     for name in ("0", *history.bookmarks):
         since = "the start" if name == "0" else name
         items.append(Item(line(f"  since {since}"), f":changed {name}"))
-    items.append(Item(line("  between any two moments"), "changed"))
+    items.append(Item(line("  between any two steps"), "changed"))
     return items
 
 
 def changes_page(session: Session, where: str, there: str) -> list[Item]:
-    """What is different in the second of two moments.  Raises BadInput if one of them is none."""
+    """Return the differences between two `goto` targets. Raises BadInput for an unknown one."""
     told = [Item(cells) for cells in changed(session, where, there)]
-    return told or [Item(line("Nothing is different."))]
+    return told or [Item(line("No differences."))]
 
 
 def _variable(row: VariableRow, value: object, before: object, names: int) -> list[Item]:
-    """In a line, or as a tree in which what is new is marked."""
+    """Show a variable on one line, or as a tree with its new parts marked."""
     tree = [
         Item(
             line(" " * (names + 2), ("▸" if new else " ", "now"), (visible(text), "now" * new)),

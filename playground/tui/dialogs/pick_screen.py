@@ -1,6 +1,6 @@
-"""A list in front of the screen: help, the verdicts, everything about a node, a menu of actions.
+"""The list dialog, used for help, verdicts, node details and context menus.
 
-Each item may stand for something that is done when it is chosen.
+An item may carry a value, which the dialog returns when the item is chosen.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from playground.tui.widgets.lines import CursorLines, Lines
 
 
 class Item(NamedTuple):
-    """`value` is what the screen returns when this is chosen; "" for text only."""
+    """A list item. The dialog returns `value` when it is chosen; "" means plain text."""
 
     text: Line
     value: str = ""
@@ -44,7 +44,7 @@ class PickScreen(Over[str]):
         widest: int = 92,
         keys: Mapping[str, str] | None = None,
     ) -> None:
-        """`keys` choose the item of a value at once, as a menu says."""
+        """`keys` maps shortcut keys to the values that they choose."""
         super().__init__()
         self._chosen_by = keys or {}
         self._title = title
@@ -77,7 +77,7 @@ class PickScreen(Over[str]):
         return [moving, *chosen, close, *copying]
 
     def _fit(self) -> None:
-        """As large as what is in it, as far as the screen allows."""
+        """Size the dialog to its content, within the screen."""
         columns, rows = self.app.size
         longest = max((length(item.text) for item in self._items), default=0)
         box = self.query_one("#picker")
@@ -91,7 +91,7 @@ class PickScreen(Over[str]):
         self.query_one(PickList).action_move(1)
 
     def action_copy(self) -> None:
-        """All of it, to the clipboard."""
+        """Copy all items to the clipboard."""
         lines = [plain(item.text).rstrip() for item in self._items]
         self.app.copy_to_clipboard("\n".join(lines))
         self.notify(f"copied: {len(lines)} lines", markup=False)
@@ -117,13 +117,13 @@ class PickScreen(Over[str]):
 
 
 def text_page(title: str, paragraphs: Sequence[str]) -> PickScreen:
-    """A page for an explanation that must stay until it has been read."""
+    """Return a page for an explanation that must stay until it has been read."""
     items = [Item(cells, "", 0) for each in paragraphs for cells in (line(visible(each)), ())]
     return PickScreen(title, items)
 
 
 class HelpScreen(PickScreen):
-    """Typing narrows it to the items that have all the words."""
+    """The help dialog. Typing filters it to the items that contain all the words."""
 
     def __init__(self, items: Sequence[Item]) -> None:
         super().__init__("help", items)

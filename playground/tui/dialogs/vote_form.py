@@ -1,4 +1,4 @@
-"""The votes of a large audience are counted in the hall, and typed in."""
+"""The form for entering the vote counts of a large audience."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from playground.text.styled_text import plain, prose
 
 
 def form(question: Question, votes: Counter[int]) -> Form:
-    """A field for each choice, with the votes that it has so far.  It comes to no command."""
+    """Build a form with each choice's current vote count. It produces no command."""
     fields = [
         free(str(n), str(n), str(votes[n] or ""), choice, _count)
         for n, choice in enumerate(question.choices, start=1)
@@ -20,7 +20,7 @@ def form(question: Question, votes: Counter[int]) -> Form:
 
 
 def counted(values: Values) -> Counter[int]:
-    """What was filled in; blank is nobody."""
+    """Return the entered counts; a blank field counts as zero."""
     return Counter({int(n): int(votes) for n, votes in values.items() if votes.strip()})
 
 

@@ -1,1 +1,1 @@
-"""What the user does on a play screen, turned into commands or forms."""
+"""Turns key presses and clicks on the play screen into commands or forms."""

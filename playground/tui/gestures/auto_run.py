@@ -20,20 +20,20 @@ if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
 SPEEDS = (1, 2, 5, 10, 20, 50, 100, 200)
-"""Steps in a second."""
+"""The run speeds, in steps per second."""
 
 FRAMES = 20
-"""How often in a second the screen is drawn while it runs, at most."""
+"""The maximum frame rate during a run."""
 
 UNITS_PER_STEP = 2
 """Nominal time that may pass in the real time of one step.  Without a limit, an isolated node would
 resend at every step and bury the queue."""
 
 LONGEST_WAIT = 15
-"""Steps' worth of real time that a timer is delayed at most."""
+"""The maximum delay of a timer, measured in the real time of steps."""
 
 WAITING = 3
-"""Writes that may wait for the terminal before another frame: about a frame."""
+"""The number of pending terminal writes, about one frame, above which no frame is drawn."""
 
 
 _ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
@@ -41,7 +41,7 @@ _ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
 
 
 def unsent(app: App[Any]) -> int:
-    """How many writes wait for the terminal to take them.  Textual keeps them to itself."""
+    """Return the number of writes waiting for the terminal. Textual has no public API for this."""
     writer = getattr(app._driver, "_writer_thread", None)
     waiting = getattr(writer, "_queue", None)
     return waiting.qsize() if waiting is not None else 0
@@ -61,7 +61,7 @@ class AutoRun(Part):
 
     @property
     def running(self) -> str:
-        """ "▶ 5 steps/s" while it runs."""
+        """The speed indicator, such as "▶ 5 steps/s", or "" while paused."""
         if self._ticking is None:
             return ""
         return f"▶ {SPEEDS[self._speed]} steps/s" if self.moving else "▶ idle"
@@ -125,8 +125,11 @@ class AutoRun(Part):
         self._ticking = self.play.set_interval(1 / rate, self._tick)
 
     def _tick(self) -> None:
-        """One frame; at a high speed several steps of it.  None while the terminal, at the end of a
-        slow line, has not even taken those before it: they would go on after a key that ends it."""
+        """Run one frame, which is several steps at a high speed.
+
+        Skip the frame while a slow terminal lags behind, or the run would seem to continue after a
+        pause.
+        """
         app = self.play.app
         if not self.moving or unsent(app) > WAITING or isinstance(app.screen, ModalScreen):
             return

@@ -1,4 +1,4 @@
-"""The command line: what scripts say can be typed, and is completed from what is possible now."""
+"""The command line, which accepts the commands of scripts and completes them from the state."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ else:
 
 
 Find = Callable[[str], Iterator[str]]
-"""Finds what could be typed now that begins like this; before that, what is possible at all."""
+"""Yields the completions of a prefix, or every possible command for an empty one."""
 
 
 def lines_for(session: Session) -> Find:
@@ -37,7 +37,7 @@ def lines_for(session: Session) -> Find:
 
 
 class Possible(Suggester):
-    """The first line that makes sense now and begins like what is typed."""
+    """Suggests the first possible command that starts with the typed text."""
 
     def __init__(self, find: Find) -> None:
         super().__init__(use_cache=False, case_sensitive=True)
@@ -48,7 +48,7 @@ class Possible(Suggester):
 
 
 class Completions(Buttons):
-    """What could be typed here, beside each other; the first is what tab takes, a click any."""
+    """A row of completions. Tab takes the first, and a click takes any."""
 
     def __init__(self, find: Find) -> None:
         super().__init__(id="completions")
@@ -57,14 +57,14 @@ class Completions(Buttons):
         self._begun = False
 
     def look(self, start: str) -> None:
-        """Find what begins like this; before that, what is possible at all."""
+        """Show the completions of `start`, or every possible command if it is empty."""
         self._begun = bool(start.strip())
         self._found = list(islice(self._find(start), MOST))
         self.redraw()
 
     def draw(self, columns: int) -> Sequence[Line]:
         buttons: list[tuple[Sequence[Cell], str]] = [
-            ((("↑", "key"), (" earlier", "")), "older"),
+            ((("↑", "key"), (" history", "")), "older"),
             ((("esc", "key"), (" closes", "")), "close"),
         ]
         found = [(((visible(each), ""),), str(n)) for n, each in enumerate(self._found)]
@@ -88,11 +88,11 @@ class Completions(Buttons):
 
 
 MOST = 12
-"""How many completions are looked for."""
+"""The maximum number of completions."""
 
 
 class Sieve(Input):
-    """Shown by `/`: the queue is filtered as one types.  enter keeps it so, esc takes it back."""
+    """The queue's filter, opened by `/`. It applies as you type; enter keeps it, esc clears it."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("escape", "close", "close", show=False),
@@ -118,7 +118,7 @@ class Sieve(Input):
 
 
 class CommandLine(Input):
-    """Shown by `:`; up and down walk through what was typed before, tab or right completes."""
+    """The input opened by `:`. Up and down browse its history, and tab or right completes."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("escape", "close", "close", show=False),
@@ -128,7 +128,7 @@ class CommandLine(Input):
     ]
 
     class Pasted(Message):
-        """Several lines at once, such as were copied from a log."""
+        """Several lines were pasted at once, for example from a log."""
 
         def __init__(self, lines: list[str]) -> None:
             super().__init__()
@@ -138,7 +138,9 @@ class CommandLine(Input):
         """The command line was opened or closed."""
 
     def __init__(self, find: Find, several: bool = False) -> None:
-        """Does somebody hear of `several` lines?  Else the first of them is taken."""
+        """If `several`, a multi-line paste is posted as a message; otherwise only its first line is
+        used.
+        """
         super().__init__(
             id="command",
             placeholder="deliver m1 · drop Accept p1>a2 · ask p1 Propose value=A · undo 10",
@@ -168,7 +170,7 @@ class CommandLine(Input):
             self.post_message(self.Pasted(lines))
 
     def take(self, pasted: str) -> None:
-        """What was pasted elsewhere: one line is to be looked at first."""
+        """Handle text pasted outside the input. A single line is shown for review, not executed."""
         lines = _lines(pasted)
         if lines:
             self.open()
@@ -192,13 +194,13 @@ class CommandLine(Input):
         self.cursor_position = len(text)
 
     def done(self, line: str) -> None:
-        """The line was carried out."""
+        """Add an executed command to the history and close the input."""
         self._history = [*(each for each in typed() if each != line), line]
         keep(self._history)
         self.close()
 
     def action_older(self, by: int) -> None:
-        """The line that was begun comes after the newest."""
+        """Browse the history, in which the unfinished line follows the newest entry."""
         if not self._at:
             self._begun = self.value
         self._at = max(0, min(len(self._history), self._at + by))
@@ -206,7 +208,7 @@ class CommandLine(Input):
 
 
 def rows(session: Session) -> Iterator[Widget]:
-    """What one types into on the play screen; each is hidden until it is called for."""
+    """Yield the play screen's input rows, which stay hidden until opened."""
     yield Horizontal(
         Static(":", id="colon"), CommandLine(lines_for(session), several=True), id="command-row"
     )
@@ -215,13 +217,13 @@ def rows(session: Session) -> Iterator[Widget]:
 
 
 def _lines(pasted: str) -> list[str]:
-    """The commands, as they are typed behind the colon, also from a log or a scenario's file."""
+    """Extract commands from pasted text, which may come from a log or a scenario file."""
     lines = (line.strip().removeprefix(":").removeprefix("> ") for line in pasted.splitlines())
     return [_unquoted(line) for line in lines if line]
 
 
 def _unquoted(line: str) -> str:
-    """In a scenario's file each command is a string, which JSON would spell in the same way."""
+    """Unquote a command from a scenario file, whose string syntax matches JSON's."""
     if line.startswith('"'):
         with suppress(ValueError):
             return str(json.loads(line.rstrip(",")))

@@ -1,4 +1,4 @@
-"""The log: whatever is done, by whomever."""
+"""Feeds the log pane with every command, whatever its source."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
 TOLD = 8
-"""How many steps of one command the log tells one by one."""
+"""The most steps of one command that the log lists individually."""
 
 
 class CommandLog(Part):
-    """Listens to the session, and writes down what it is told to do."""
+    """Listens to the session and logs each command with its effects."""
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
         self._logged = 0
 
     def begin(self) -> None:
-        """Whatever is done from now on, by whomever, stands in the log."""
+        """Log the most recent steps, and start listening for commands."""
         self._logged = self.play.game.session.state.step
         if self._logged:
             past = self.play.game.session.past(range(max(1, self._logged - 100), self._logged + 1))

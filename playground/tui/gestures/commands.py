@@ -1,4 +1,4 @@
-"""Every gesture becomes a command; this carries them out."""
+"""Executes the commands that keys, clicks and forms produce."""
 
 from __future__ import annotations
 
@@ -36,16 +36,16 @@ else:
 
 
 class Commands(Part):
-    """Carries out commands, and knows which steps belong to one."""
+    """Executes commands and tracks which steps belong to each."""
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
         self._problem: str | None = None
         self.done: tuple[State | None, str] = (None, "")
-        """What the last command led to, and the command."""
+        """The state after the last command, and that command."""
 
     def do(self, command: c.Command | str, continues: bool = False) -> str | None:
-        """Execute a command and return what is wrong with it, if anything.
+        """Execute a command and return the error message, if any.
 
         If it `continues` the previous command, both are undone and saved as one.
         """
@@ -65,10 +65,10 @@ class Commands(Part):
             return wrong
         self.tell_problem()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
-            self.play.auto.pause()  # else a run would go on from there at once
+            self.play.auto.pause()  # or a live run would continue at once
             self.play.sync()
         elif session.state.step == first:
-            self.play.sync(self.play.since)  # what was just done is still what was just done
+            self.play.sync(self.play.since)  # keep the last step's change marks
             if isinstance(command, c.RunCommand) and command.steps:
                 self.play.notice(self._why_ended(command), wrong=False)
         else:
@@ -80,8 +80,8 @@ class Commands(Part):
         return None
 
     def _run_long(self, command: c.RunCommand) -> None:
-        """With a look at the keys now and then; what was done when it is stopped is done."""
-        self.play.auto.pause()  # nobody else is to move the session meanwhile
+        """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""
+        self.play.auto.pause()  # nothing else may step the session meanwhile
         parts = long_run.run_in_parts(self.play.game.session, command)
         run = long_run.LongTask(str(command), command.steps, parts)
         first = self.play.game.session.state.step
@@ -110,20 +110,19 @@ class Commands(Part):
         return self.play.auto.why_idle()
 
     def tell_problem(self) -> None:
-        """Once: the disk refuses the journal."""
+        """Report a journal write error, once."""
         problem = self.play.game.journal.problem
         if problem != self._problem:
             self._problem = problem
             self.play.notice(problem or "")
 
     def act(self, command: c.Command | str) -> None:
-        """Carry out a command; what is wrong with it becomes a notice."""
+        """Execute a command and show any error as a notification."""
         if wrong := self.say(command) if isinstance(command, str) else self.do(command):
             self.play.notice(wrong)
 
     def act_on_all(self, lines: Sequence[str]) -> None:
-        """Carry out several lines, of which each says what it says on its own; `undo_command` takes
-        all of them back."""
+        """Execute several independent commands, which `undo_command` undoes together."""
         before = self.play.game.session.state
         commands, refused = [], []
         for each in lines:
@@ -162,9 +161,10 @@ class Commands(Part):
             self.play.call_later(self.play.app.push_screen, waiting, over)
 
     def say(self, typed: str) -> str | None:
-        """Like `do`, of a typed line, which may also be `save FILE`, `until CONDITION`, `changed
-        MOMENT [MOMENT]`, a search, or the name of an action."""
-        if "\n" in typed:  # a form that comes to several lines
+        """Execute typed text like `do`. It may also be `save FILE`, `until CONDITION`, `changed
+        MOMENT [MOMENT]`, a search, or the name of an action.
+        """
+        if "\n" in typed:  # a form can produce several commands
             self.act_on_all(typed.splitlines())
             return None
         try:
@@ -173,7 +173,7 @@ class Commands(Part):
             return self._say_more(typed, error)
 
     def _say_more(self, typed: str, error: BadInput) -> str | None:
-        """What is no command of a session; `error` says why it is none."""
+        """Handle text that is not a session command. `error` is its parse error."""
         words = typed.split(maxsplit=1)
         if words[:1] == ["until"]:
             return self.run_until(words[1] if len(words) > 1 else "")
@@ -195,7 +195,7 @@ class Commands(Part):
         return error.sentence
 
     def run_until(self, wanted: str) -> str | None:
-        """Run until a condition is true; returns what is wrong, if that is soon known."""
+        """Run until a condition holds. Return the error message if it is known quickly."""
         ahead = until.looking(self.play.game.session, wanted)
         looking = long_run.LongTask(f"until {wanted}", until.PATIENCE, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
@@ -207,26 +207,28 @@ class Commands(Part):
         return Saving(self.play)
 
     def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
-        """Do something that is no step, then this; with a word of how far it is if that takes long.
-        Returns what is wrong, if that is soon known; else it becomes a notice."""
+        """Run a task and then `then`, with a progress dialog if the task is slow.
+
+        Return the error message if it is known quickly; a later error becomes a notification.
+        """
         try:
             if long_run_screen.soon(work):
                 return then()
         except BadInput as error:
             return error.brief
-        self.play.auto.pause()  # nobody is to move the session meanwhile
+        self.play.auto.pause()  # nothing else may step the session meanwhile
 
         def over(wrong: str | None) -> None:
             if wrong := wrong or then():
                 self.play.notice(wrong)
 
-        esc = line(("stops, and nothing is done", "dim"))
+        esc = line(("cancels", "dim"))
         waiting = long_run_screen.LongRunScreen(work, esc)
         self.play.call_later(self.play.app.push_screen, waiting, over)
         return None
 
     def did(self, first: int) -> None:
-        """All that was done after the step `first` counts as one command."""
+        """Join all steps after step `first` into one command."""
         history = self.play.game.session.history
         if history.branch.join(first, history.step):
             self.play.game.journal.join(first)

@@ -1,4 +1,4 @@
-"""Forms and pages over the play screen, and what becomes of them."""
+"""Opens forms and pages over the play screen and handles their results."""
 
 from __future__ import annotations
 
@@ -35,8 +35,7 @@ class Dialogs(Part):
     def form(
         self, maker: Maker, values: dict[str, str] | None = None, look: Looking | None = None
     ) -> None:
-        """`look` says under the fields what would come of it.  A run waits, as the form is about
-        what is there now."""
+        """Open a form, with `look` previewing its effect. A live run waits while it is open."""
         session = self.play.game.session
         make, say = partial(maker, session), self.play.commands.say
         try:
@@ -49,7 +48,7 @@ class Dialogs(Part):
         self.play.app.push_screen(screen)
 
     def inspect(self, pid: Pid) -> None:
-        """Everything about a node, and what can be done to it."""
+        """Open the page with a node's full state and its actions."""
         session = self.play.game.session
         page = pages.node_page(session, pid, self.play.since)
         self.page(f"{pid} at step {session.state.step}", page)
@@ -59,7 +58,7 @@ class Dialogs(Part):
         self.play.app.push_screen(pick_screen.HelpScreen(page), self.chosen)
 
     def offer(self, group: str) -> None:
-        """The actions of a group, to be chosen by mouse or by their keys."""
+        """Open a context menu with the actions of a group."""
         actions = [a for a in PLAY if a.group == group]
         items = [
             pick_screen.Item(
@@ -75,11 +74,11 @@ class Dialogs(Part):
     def page(
         self, title: str, items: Sequence[Item], keys: Mapping[str, str] | None = None
     ) -> None:
-        """From which an action may be chosen."""
+        """Open a page from which an action may be chosen."""
         self.play.app.push_screen(pick_screen.PickScreen(title, items, keys=keys), self.chosen)
 
     def chosen(self, value: str | None) -> None:
-        """An action of the registry, or a line that begins with a colon."""
+        """Run the chosen action, or the chosen command if it starts with a colon."""
         if value and value.startswith(":"):
             self.play.commands.act(value[1:])
         elif value:

@@ -1,4 +1,4 @@
-"""What is done to nodes, links and clocks, and what schedules do."""
+"""Actions on nodes, links, clocks and schedules."""
 
 from __future__ import annotations
 
@@ -23,12 +23,13 @@ else:
 
 
 class FaultGestures(Part):
-    """Each of them is a form, or a command without one."""
+    """Each action opens a form or executes a command directly."""
 
     @property
     def node(self) -> Pid:
-        """The node that is meant when none is named: the selected one, or the receiver of the
-        highlighted message, or the one that moved last."""
+        """The default node: the selected one, the highlighted message's receiver, or the last to
+        move.
+        """
         nodes = self.pane(Nodes)
         flight = self.pane(Queue).flight
         if nodes.has_focus or flight is None:
@@ -62,8 +63,9 @@ class FaultGestures(Part):
         self.play.dialogs.form(faults.recover, {"pid": self.node})
 
     def action_corrupt(self) -> None:
-        """What a traitor tells whom: the selected node, or the traitors that there are; else who
-        has sent the highlighted message."""
+        """Open the traitor console for the selected node, the current traitors, or else the sender
+        of the highlighted message.
+        """
         nodes, flight = self.pane(Nodes), self.pane(Queue).flight
         session, like = self.play.game.session, flight.envelope if flight else None
         start = nodes.pid if nodes.has_focus or like is None else like.src

@@ -1,4 +1,4 @@
-"""What the user does with messages: one, or all that are marked; by a key, or by a form."""
+"""Actions on the highlighted message or on all marked messages."""
 
 from __future__ import annotations
 
@@ -25,8 +25,6 @@ else:
 
 
 class MessageGestures(Part):
-    """What is done to messages."""
-
     def _queue(self) -> Queue:
         """Return the queue, which must be visible when a key acts on it."""
         self.play.panes.show_queue()
@@ -39,7 +37,7 @@ class MessageGestures(Part):
         return flight
 
     def _to_messages(self, verb: str) -> None:
-        """To those that are marked, or else to the highlighted one."""
+        """Apply a verb to the marked messages, or else to the highlighted one."""
         queue = self._queue()
         if marked := queue.marked():
             queue.unmark()
@@ -63,7 +61,7 @@ class MessageGestures(Part):
         self._to_messages("release" if held else "hold")
 
     def action_mark(self) -> None:
-        """Take the highlighted message in or out, and go to the next."""
+        """Toggle the highlighted message's mark and move to the next."""
         queue = self._queue()
         queue.mark()
         queue.action_move(1)
@@ -82,14 +80,14 @@ class MessageGestures(Part):
         self.play.query_one(entry.Sieve).open()
 
     def show_all(self) -> None:
-        """No filter, nothing folded, nothing marked."""
+        """Clear the queue's filter, folding and marks."""
         self._queue().unmark()
         for sieve in self.play.query(entry.Sieve):
             sieve.value = ""
         self.sift("", fold=False)
 
     def sift(self, words: str | None = None, fold: bool | None = None) -> None:
-        """Show in the queue only what these words fit, and of each kind the oldest alone."""
+        """Filter the queue by `words`; with `fold`, show only the oldest message of each kind."""
         self._queue().sift(words, fold)
         self.play.show_effect_anew()
 
@@ -109,7 +107,7 @@ class MessageGestures(Part):
         self.play.dialogs.form(messages.replay, {"id": event.id} if event and event.id else {})
 
     def _pointed(self) -> StepRecord | None:
-        """The step that is chosen in the diagram, if that has the keys and a message is told."""
+        """Return the selected step, if the diagram has focus and the step has a message."""
         diagram = self.pane(SpaceTime)
         if not (diagram.has_focus and diagram.step):
             return None
@@ -117,8 +115,9 @@ class MessageGestures(Part):
         return event if event.envelope else None
 
     def _arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
-        """What the receivers would make of it; those who would do the same stand together.  The
-        first alarm needs no line of its own."""
+        """Preview each receiver's reaction, grouping identical ones. The first warning shares their
+        line.
+        """
         commands = form.commands(values)
         alike: dict[tuple[Line, ...], list[Pid]] = {}
         for dst, found in (a for each in commands for a in arrivals(self.play.game.session, each)):
@@ -131,5 +130,10 @@ class MessageGestures(Part):
             head: Line = ((f"{', '.join(dsts)} would:  ", "name"),)
             lines += [head + first, *rest] if alarm else [head, first, *rest]
         if any("rejected:" in text for each in lines for text, _ in each):
-            lines.append(line((f"{key_of('corrupt')} ", "key"), ("gives you a node's keys", "dim")))
+            lines.append(
+                line(
+                    (f"{key_of('corrupt')} ", "key"),
+                    ("corrupts a node, which gives you its keys", "dim"),
+                )
+            )
         return lines

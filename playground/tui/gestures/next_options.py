@@ -1,4 +1,4 @@
-"""What can be done although no message can be delivered, each with its key."""
+"""Lists the actions, with their keys, that are possible when no message can be delivered."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ def what_else(game: OpenSession) -> list[Line]:
     state = game.session.state
     timing = state.world.rules.model.timing
     timers = [f"{p} {t}" for p in state.world.rules.pids for t in timer_views(p, state, state)]
-    fires = "chooses" if state.world.choosing else "fires a timer"
+    fires = "makes a choice" if state.world.choosing else "fires a timer"
     possible = [
-        ("next", "goes on with the script", game.scripted),
+        ("next", "continues the script", game.scripted),
         ("run", "runs or pauses the protocol", bool(timers) and not game.scripted),
         ("tick", "ends the round", timing == "rounds"),
-        ("advance", "lets time pass", timing == "timed"),
+        ("advance", "advances time", timing == "timed"),
         ("fire", f"{fires}: {', '.join(timers)}", bool(timers)),
         ("ask", "submits a request", True),
     ]

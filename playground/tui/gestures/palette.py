@@ -1,4 +1,4 @@
-"""The palette: every action of the registry, and every command that makes sense now."""
+"""The command palette: every action of the screen, and every command that is possible now."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SCREENS = {
 
 
 class CommandProvider(Provider):
-    """For the screens on which something is played."""
+    """Provides the palette's entries for the current screen."""
 
     def _entries(self) -> Iterator[tuple[str, Callable[[], Any], str]]:
         screen = self.screen
@@ -64,7 +64,7 @@ class CommandProvider(Provider):
 
 
 def _marked(matcher: Matcher, name: str) -> Content:
-    """What fits is marked; a value that looks like markup is none."""
+    """Highlight the matching characters, without interpreting the name as markup."""
     content = Content(name)
     for at in matcher.fuzzy_search.match(matcher.query, name)[1]:
         content = content.stylize(matcher.match_style, at, at + 1)
@@ -72,5 +72,5 @@ def _marked(matcher: Matcher, name: str) -> Content:
 
 
 def _no_markup(text: str) -> str:
-    """For Textual, which reads the help as markup."""
+    """Escape help text, which Textual parses as markup."""
     return text.replace("[", r"\[")

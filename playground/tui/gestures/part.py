@@ -1,4 +1,4 @@
-"""What the play screen is made of."""
+"""The base class of the play screen's action handlers."""
 
 from __future__ import annotations
 

@@ -58,7 +58,7 @@ class RestartGestures(Part):
         return self.play.game.played and not self.play.game.journal.writing
 
     def set_up(self, command: str) -> str | None:
-        """Execute `setup NAME=VALUE ...`; return what is wrong with it, if anything."""
+        """Execute `setup NAME=VALUE ...` and return the error message, if any."""
         if self._at_risk:
             keys = f"{key_of('save')} saves it, {key_of('setup')} replaces it"
             return f"this run has no journal and would be lost; {keys}"

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
 MAX_STEM = 60
-"""Characters of a proposed name; file systems allow 255 bytes."""
+"""The maximum length of a proposed file name; file systems allow 255 bytes."""
 
 
 class Saving(Part):
@@ -60,7 +60,9 @@ class Saving(Part):
         return next(name for name in names if not os.path.lexists(name))
 
     def _needs_consent(self, path: Path) -> bool:
-        """Raises BadInput for a file that saving never replaces."""
+        """Return whether saving would overwrite a scenario. Raises BadInput for a file never
+        replaced.
+        """
         if not has_content(path):
             return False
         source = text_or_nothing(path)
@@ -83,7 +85,7 @@ class Saving(Part):
 
     def _confirm(self, path: Path) -> None:
         def answered(choice: str | None) -> None:
-            if error := self._write(path) if choice == "replace" else "nothing is saved":
+            if error := self._write(path) if choice == "replace" else "nothing was saved":
                 self.play.notice(error)
 
         items = [
@@ -98,7 +100,7 @@ class Saving(Part):
 
         def done() -> None:
             if task.result is None:
-                self.play.notice("stopped; nothing is saved")
+                self.play.notice("stopped; nothing was saved")
                 return
             self._saved[path] = text_or_nothing(path)
             self.play.query_one(Log).add(line(("saved ", "good"), visible(str(path))))
@@ -116,4 +118,4 @@ def _target(name: str) -> Path:
 
 def _required(value: str) -> None:
     if not value.strip():
-        raise BadInput("a name is missing")
+        raise BadInput("enter a file name")

@@ -1,4 +1,4 @@
-"""How the script goes on: a step of it, or the answer to a question that it asks."""
+"""Actions that advance the script, reveal an answer or return to the script."""
 
 from __future__ import annotations
 
@@ -24,15 +24,15 @@ else:
 
 
 class ScriptGestures(Part):
-    """The actions of the registry that are about the script."""
-
     def action_next(self) -> None:
-        """The answer to the question that is open, or else the next step of the script.  What runs
-        by itself waits, as players of all kinds do at this key."""
+        """Reveal the open question's answer, or else take the script's next step.
+
+        During a live run, pause instead, as media players do on this key.
+        """
         if self.play.auto.running:
             self.play.auto.run_or_pause()
             return
-        if self.play.story.found_more:  # along the way that a search has found
+        if self.play.story.found_more:  # follow the trace that a search found
             self.play.commands.act("redo")
             self.play.query_one(Tabs).mark("story")
             return
@@ -77,7 +77,7 @@ class ScriptGestures(Part):
         self._bring_story()
 
     def action_return(self) -> None:
-        """To the last moment to which the script alone has led."""
+        """Return to the last state that the script alone produced."""
         script = self.play.game.playback
         if script is None or not script.total:
             self.play.notice("there is no script")
@@ -90,20 +90,19 @@ class ScriptGestures(Part):
             self.play.sync(script.began)
 
     def _bring_story(self) -> None:
-        """Into sight, if another pane has the screen: nobody is to answer what they have not
-        read."""
+        """Show the narration if it is hidden, so that a question is read before it is answered."""
         if self.play.query_one("#story", Prose).hidden:
             self.play.panes.show("story")
 
     def _next_failed(self, first: int, wrong: str) -> None:
         left = self.play.game.left is not None
         self.play.notice(f"{plain(diverged())}\n{wrong}" if left else wrong)
-        if self.play.game.session.state.step > first:  # what came before the bad line
+        if self.play.game.session.state.step > first:  # the commands before the failed one
             self.play.commands.did(first)
             self.play.sync(first)
 
     def _next_done(self, first: int, begun: LongTask[Taken], wrong: str | None) -> None:
-        """A step of the script has come to its end, or was stopped."""
+        """Handle a step of the script that has finished or was stopped."""
         begun.end()
         try:
             played = None if wrong or begun.stopped else self.play.game.finish(begun)
@@ -111,7 +110,7 @@ class ScriptGestures(Part):
             wrong, played = error.brief, None
         if played is None:
             steps = f"{self.play.game.session.state.step - first:,} steps"
-            stopped = f"stopped after {steps}; this step of the script is not done"
+            stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._next_failed(first, wrong or stopped)
             return
         failed = self.play.story.heard(played)
@@ -128,4 +127,4 @@ class ScriptGestures(Part):
         if self.play.game.left is not None:  # the expectations are about another run
             return
         for e in failed:
-            self.play.notice(f"expected {e.what} = {e.expected}, and it is {e.got}")
+            self.play.notice(f"expected {e.what} = {e.expected}, but got {e.got}")

@@ -1,4 +1,4 @@
-"""Searching from the present moment, in the background; what is found is offered as a branch."""
+"""Searches from the current state in the background, and offers the result as a branch."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ else:
 
 @dataclass
 class BackgroundSearch:
-    """One that is under way, or has come to an answer.  `branch` and `step` are where it began."""
+    """A running or finished search, which started at `step` of `branch`."""
 
     aim: SearchRequest
     branch: Branch
@@ -50,20 +50,20 @@ class BackgroundSearch:
 
 
 class Searching(Part):
-    """A search has a process of its own, so that it keeps no key waiting."""
+    """Runs searches in a separate process, so that they never delay a key press."""
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
         self._hunter = host.current.search_worker()
-        self._search: BackgroundSearch | None = None  # under way
-        self._offer: BackgroundSearch | None = None  # answered, and not looked at yet
+        self._search: BackgroundSearch | None = None  # running
+        self._offer: BackgroundSearch | None = None  # finished but not yet shown
 
     def search(self, typed: str) -> str | None:
-        """Begin a search; returns what is wrong with it, if anything."""
+        """Start a search and return the error message, if any."""
         session = self.play.game.session
         if self._search is not None:
-            return "a search is under way; esc stops it"
-        self.play.auto.pause()  # the result is a branch from this moment
+            return "a search is already running; esc stops it"
+        self.play.auto.pause()  # the result is a branch from this state
         try:
             aim = search_request.read(session, typed)
             moment = self.moment()
@@ -78,7 +78,7 @@ class Searching(Part):
         return None
 
     def action_search(self) -> None:
-        """Stop the search that is under way, or see what the last one has found, or begin one."""
+        """Stop the running search, show the last result, or else open the search form."""
         if self._search is not None:
             self.stop_search()
         elif self._offer is not None:
@@ -87,17 +87,17 @@ class Searching(Part):
             self.play.dialogs.form(search_form.search_form)
 
     def action_show(self) -> None:
-        """Bring about what is worth seeing."""
+        """Search for one of the protocol's showpieces."""
         protocol = self.play.game.session.protocol
         pieces = list(protocol.showpieces.values())
         if not pieces:
-            self.play.notice(f"{protocol.name} names no showpiece; S searches for anything")
+            self.play.notice(f"{protocol.name} has no showpieces; S opens the search form")
         elif len(pieces) == 1:
             self.play.commands.act(f"show {pieces[0].name}")
         else:
             told = [(_piece(p), f":show {p.name}") for p in pieces]
             items = [pick_screen.Item(cells, command, 21) for cells, command in told]
-            self.play.dialogs.page("worth seeing", items)
+            self.play.dialogs.page("showpieces", items)
 
     @property
     def under_way(self) -> bool:
@@ -112,19 +112,21 @@ class Searching(Part):
         self._hunter.kill()
         if search is not None:
             seen = search.progress
-            far = f": nothing in {seen.states:,} states, to depth {seen.depth}" if seen else ""
+            far = (
+                f": nothing found in {seen.states:,} states, to depth {seen.depth}" if seen else ""
+            )
             if seen and search.aim.verb == "fuzz":
                 far = f" after {seen.states:,} steps"
             self._tell_log(f"stopped{far}")
-            self.play.notice(f"The search is stopped{far}.", wrong=False)
+            self.play.notice(f"Search stopped{far}.", wrong=False)
         self.play.show_title()
 
     @property
     def told(self) -> str:
-        """What the title says of it: "" if there is nothing to say."""
+        """The search's status for the title bar, or ""."""
         brief = self.play.outer_size.width < TABBED[0]
         if self._offer is not None:
-            return "⌕ S: found" if brief else "⌕ S shows what the search has found"
+            return "⌕ S: found" if brief else "⌕ S shows the search result"
         if self._search is None:
             return ""
         seen = self._search.progress
@@ -132,10 +134,10 @@ class Searching(Part):
             return f"⌕ {seen.states:,}" if seen else "⌕ …"
         if seen and self._search.aim.verb == "fuzz":
             return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
-        return f"⌕ {search_report.underway(seen) if seen else 'begins'} · esc stops"
+        return f"⌕ {search_report.underway(seen) if seen else 'starting'} · esc stops"
 
     def moment(self) -> job.SessionSnapshot:
-        """The present one; what the script has not asked yet may be asked.  Raises BadInput."""
+        """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
         playback = self.play.game.playback
         return job.SessionSnapshot.of(
             self.play.game.session, search_inputs.asks_left(playback) if playback else ()
@@ -164,7 +166,7 @@ class Searching(Part):
             if self._is_idle_at(search):
                 self._show_offer(search)
             else:
-                self.play.notice(f"{told.what.head} S shows it.", wrong=False)
+                self.play.notice(f"{told.what.head} S shows the result.", wrong=False)
         self.play.show_title()
 
     def _seen(self, search: BackgroundSearch, progress: Progress) -> None:
@@ -176,7 +178,7 @@ class Searching(Part):
         self.play.query_one(Log).add(line(("  ", ""), (visible(sentence), "dim")))
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
-        """Has nothing been done since it began, and is nothing being typed?"""
+        """Return whether the session is still where the search began and the user is not typing."""
         history = self.play.game.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
         front = self.play.lecture or self.play
@@ -191,7 +193,7 @@ class Searching(Part):
         self.play.show_title()
 
     def _taken(self, search: BackgroundSearch, where: str | None) -> None:
-        """Walk the way that was found, and stand after so many of its steps."""
+        """Add the found trace as a branch, and go to its step number `where`."""
         if not where or search.answer is None:
             return
         session = self.play.game.session
@@ -210,7 +212,7 @@ class Searching(Part):
 
 
 def answer_page(answer: SearchReport) -> list[Item]:
-    """What was found, and where on the way one may stand."""
+    """Return the page with a search's result, from which any step of its trace can be chosen."""
     tag = "bad" if answer.bug else "strong"
     start = "0" if answer.lines else ""
     items = [pick_screen.Item(line((visible(answer.head), tag)), start, 2)]
@@ -220,9 +222,9 @@ def answer_page(answer: SearchReport) -> list[Item]:
     if answer.lines:
         how = line(
             ("enter ", "key"),
-            "goes to where it begins, and ",
+            "goes to the start of the trace, and ",
             (f"{key_of('next')} ", "key"),
-            "takes each step; or stand after a step:",
+            "steps through it. Or choose a step:",
         )
         items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
     for number, (command, told) in enumerate(zip(answer.lines, answer.told, strict=True), 1):

@@ -1,4 +1,4 @@
-"""The steps of one command are shown one after another, so that people see them happen."""
+"""Animates the steps of one command, so that the user can see each of them happen."""
 
 from __future__ import annotations
 
@@ -10,20 +10,22 @@ from textual.timer import Timer
 from playground.session.session import Session
 
 LONGEST, SLOWEST = 1.5, 0.3
-"""Seconds that all of them take at most, and each."""
+"""The maximum duration in seconds of the whole animation, and of one step."""
 
 MOST = 40
-"""More steps than this would be a flicker."""
+"""The most steps to animate; more would only flicker."""
 
 
 class StepShow:
-    """Only what is shown lags behind: the session is where the command has led.  Any key ends it.
-    Whoever wants nothing to move sets TEXTUAL_ANIMATIONS=none."""
+    """Animates the display while the session is already in its final state.
+
+    Any key ends the animation, and TEXTUAL_ANIMATIONS=none disables it.
+    """
 
     def __init__(
         self, screen: Screen[None], session: Session, show: Callable[[int, int | None], None]
     ) -> None:
-        """`show(since, until)` shows the moment after the step `until`, or else the present."""
+        """`show(since, until)` shows the state after step `until`, or else the current state."""
         self._screen = screen
         self._session = session
         self._show = show
@@ -52,12 +54,12 @@ class StepShow:
             self.end()
 
     def end(self) -> None:
-        """Show the present, if it is not shown yet."""
+        """End the animation and show the current state."""
         if self.stop():
             self._show(self._first, None)
 
     def stop(self) -> bool:
-        """Was there anything left to show?"""
+        """Stop the animation and return whether it was running."""
         timers, self._timers = self._timers, []
         for timer in timers:
             timer.stop()

@@ -1,4 +1,4 @@
-"""Back and forth in time, and what is different there."""
+"""Actions that move through the history or compare two of its states."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ else:
     pick_screen = later("playground.tui.dialogs.pick_screen")
 
 FEW = 8
-"""Lines that a form has room for below its fields."""
+"""The number of lines that fit below a form's fields."""
 
 
 class TimeGestures(Part):
@@ -48,8 +48,9 @@ class TimeGestures(Part):
         self.play.dialogs.page("history", page)
 
     def action_changed(self) -> None:
-        """What is different between two moments; by default from the one that is highlighted in
-        the diagram, or from before the last command, until now."""
+        """Open the form that compares two steps. By default it compares the diagram's selected
+        step, or the state before the last command, with the current state.
+        """
         diagram, step = self.pane(SpaceTime), self.play.game.session.state.step
         chosen = diagram.has_focus and diagram.step != step
         since = diagram.step if chosen else self.play.game.began
@@ -59,9 +60,9 @@ class TimeGestures(Part):
         since, until = values["since"].strip(), values["until"].strip()
         found = moments.changed(self.play.game.session, since, until)
         if len(found) > FEW:
-            more = f"… and {len(found) - FEW + 1} lines more: enter shows all"
+            more = f"… and {len(found) - FEW + 1} more lines; enter shows all"
             return [*found[: FEW - 1], line((more, "dim"))]
-        return found or [line(("nothing", "dim"))]
+        return found or [line(("no differences", "dim"))]
 
     def show_changes(self, since: str, until: str) -> str | None:
         try:

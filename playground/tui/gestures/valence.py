@@ -1,4 +1,4 @@
-"""Which decisions are still possible, found out when nothing else is done."""
+"""Computes the valence, the set of decisions that are still possible, in idle time."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ else:
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
 
 IDLE = 0.3
-"""Seconds without a key before it is found out which decisions are still possible."""
+"""The idle time in seconds before the valence is computed."""
 
 LONGEST = 10.0
-"""Seconds after which that is given up."""
+"""The time limit in seconds for computing the valence."""
 
 
 class Valence(Part):
-    """It has a process of its own, so that it keeps no key waiting."""
+    """Computes the valence in a separate process, so that it never delays a key press."""
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
@@ -39,7 +39,7 @@ class Valence(Part):
         self._resting: Timer | None = None
 
     def soon(self) -> None:
-        """Tell it once nothing is done for a moment."""
+        """Show the valence if it is cached; otherwise schedule it for the next idle period."""
         if self._resting is not None:
             self._resting.stop()
             self._resting = None
@@ -56,8 +56,9 @@ class Valence(Part):
 
     @property
     def _decides(self) -> bool:
-        """Is there one thing to be decided by all, as far as a search can see?  Where something is
-        violated already nobody asks."""
+        """Whether valence applies: an untimed agreement protocol with decisions and no violation
+        yet.
+        """
         session = self.play.game.session
         rules = session.world.rules
         together = any(p.name == "agreement" for p in session.properties)
@@ -70,7 +71,7 @@ class Valence(Part):
         return history.branch.owner(history.step).number, history.step
 
     def _think_soon(self) -> None:
-        """Not while something long is under way: its moments are not those on the screen."""
+        """Start the computation, but not during a long command, whose states are not on screen."""
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.play.app.screen_stack):
             self._resting = self.play.set_timer(IDLE, self._think_soon)
             return
@@ -78,7 +79,7 @@ class Valence(Part):
         self.play.in_background(self._think)
 
     async def _think(self) -> None:
-        """About the present moment; if there is another one by then, that one is next."""
+        """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
             request = job.SearchTask(self.play.searching.moment())

@@ -1,4 +1,4 @@
-"""What is seen, and where the keys go; and what is done with the whole session."""
+"""Actions that change the view or the focus, or that save or leave the session."""
 
 from __future__ import annotations
 
@@ -30,19 +30,18 @@ PAGE_MARGIN = 8
 """Columns around the text of a page."""
 
 COPIED = 1000
-"""So many steps of the log are copied at most, the last ones."""
+"""The maximum number of recent steps to copy from the log."""
 
 
 class ViewGestures(Part):
-    """The actions of the registry that change nothing in the session."""
+    """The actions that leave the session unchanged."""
 
     async def action_command(self) -> None:
         await self.play.ready_to_type()
         self.play.query_one(entry.CommandLine).open()
 
     def action_copy(self) -> None:
-        """What the pane with the keys is about, as it can be typed or read; of messages all that
-        are marked."""
+        """Copy the focused pane's content: a node, a step, the log, or the selected messages."""
         nodes, diagram = self.play.query_one(Nodes), self.play.query_one(SpaceTime)
         queue = self.play.query_one(Queue)
         flights = queue.marked() or ([queue.flight] if queue.flight else [])
@@ -72,24 +71,24 @@ class ViewGestures(Part):
         self.play.app.exit(0)
 
     def action_panel(self, name: str) -> None:
-        """To a panel; on a small screen its tab is shown."""
+        """Focus a pane; on a small screen, show its tab."""
         self.play.panes.go_to(name)
 
     def action_picture(self) -> None:
-        """To what a lecture would draw."""
+        """Focus the picture, if the protocol has one."""
         if self.play.game.session.protocol.pictures:
             self.action_panel("picture")
         else:
             self.play.notice("this protocol has no picture")
 
     def action_maximise(self) -> None:
-        """The pane with the keys alone, or all of them again."""
+        """Maximise the focused pane, or restore all panes."""
         name = self.play.focused.id if self.play.focused is not None else ""
         panes = self.play.panes
         panes.show_alone(name or "" if not panes.alone and name in PANES else "")
 
     def action_whole_queue(self) -> None:
-        """What `esc` ends: a search, a pane that is alone, or a filter."""
+        """Handle `esc`: stop a search, restore the panes, or clear the filter."""
         if self.play.searching.under_way:
             self.play.searching.stop_search()
         elif self.play.panes.alone:
@@ -102,34 +101,36 @@ class ViewGestures(Part):
         self.play.app.push_screen(jump.Jump(jump.goals(self.play)), self.play.dialogs.chosen)
 
     def action_node(self, index: int) -> None:
-        """To the pane of a node."""
+        """Focus the pane of a node."""
         nodes = self.play.query_one(Nodes)
         nodes.selected = index
         nodes.focus()
 
     def action_along(self, by: int) -> None:
-        """Along the arrow of the step that is chosen in the diagram."""
+        """Follow the arrow of the diagram's selected step."""
         diagram = self.play.query_one(SpaceTime)
         if not diagram.has_focus:
             self.action_panel("diagram")
         if not diagram.along(by):
-            end = "sent by a step before it" if by < 0 else "that arrives later"
+            end = "sent by an earlier step" if by < 0 else "that arrives later"
             self.play.notice(f"step {diagram.step} has no message {end}")
 
     def action_zoom(self, by: int) -> None:
-        """The diagram from further away, or from nearer."""
+        """Zoom the diagram out or in."""
         if not self.play.query_one(SpaceTime).zoom(by):
-            self.play.notice("every row is one step" if by < 0 else "the whole run is in sight")
+            self.play.notice(
+                "each row is already one step" if by < 0 else "the whole run is visible"
+            )
 
     def action_landmark(self, by: int) -> None:
-        """To the next crash, cut, forgery, violation or bookmark in the diagram."""
+        """Select the next or previous crash, partition, forgery, violation or bookmark."""
         diagram = self.play.query_one(SpaceTime)
         if not diagram.has_focus:
             self.action_panel("diagram")
         mark = diagram.to_landmark(by)
         if mark is None:
             where = "after" if by > 0 else "before"
-            self.play.notice(f"nothing is marked {where} step {diagram.step}")
+            self.play.notice(f"no fault, violation or bookmark {where} step {diagram.step}")
 
     def action_code(self) -> None:
         """Open the code trace of the highlighted message, or of the diagram's selected step."""
@@ -152,15 +153,15 @@ class ViewGestures(Part):
         diagram.clocks = not diagram.clocks
         diagram.sync()
         if diagram.clocks and diagram.size_of_row > 1:
-            self.play.notice("clocks stand beside single steps: ) zooms in", wrong=False)
+            self.play.notice("vector clocks need one step per row; ) zooms in", wrong=False)
         elif diagram.clocks and diagram.step > COUNTED:
-            self.play.notice(f"only the first {COUNTED:,} steps have clocks")
+            self.play.notice(f"only the first {COUNTED:,} steps have vector clocks")
 
     def action_log(self) -> None:
         self.play.panes.toggle_log()
 
     def action_lecture(self) -> None:
-        """Large, and with a presenter's keys; when that is left, everything is as it is there."""
+        """Switch to lecture mode. Steps taken there remain when it is closed."""
         self.play.auto.pause()
         self.play.app.push_screen(lecture.Lecture(self.play))
 

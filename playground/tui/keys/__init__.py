@@ -1,1 +1,1 @@
-"""What a user can do on the screen, and the key for it."""
+"""The screen's actions and their key bindings."""

@@ -1,4 +1,4 @@
-"""Other keys for actions, as the user's config file wants them."""
+"""Validates the key remappings in the user's config file."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, MENU, PLAY, Us
 from playground.tui.keys.keynames import CHARACTERS, NAMES, named, printed
 
 MOVING = frozenset({"up", "down", "k", "j", "pageup", "pagedown", "home", "end"})
-"""What moves through the pane that has the keys, which hears them before the screen does."""
+"""The navigation keys, which the focused pane handles before the screen sees them."""
 
 FALLBACKS = {
     "script.next_one": "",
@@ -24,17 +24,21 @@ FALLBACKS = {
     "view.notes": "n",
     "script.votes": "v",
 }
-"""Actions whose keys are younger than some config files.  Where such a file has given their key to
-another action, they get this one, or none."""
+"""Actions whose keys are newer than some config files. If such a file gives the key to another
+action, they get this fallback key, or none.
+"""
 
 STRICT = (PLAY, MENU, LECTURE, [action for action in COMPARE if action.id != "lecture"])
-"""Actions that may not share a key.  Others came to share a screen only after some config files
-were written: there the key does what the file says."""
+"""The screens on which two actions may not share a key. Other actions came to share a screen only
+after some config files were written; there, the file's binding wins.
+"""
 
 
 def keymap(config: Config) -> dict[str, str]:
-    """The keys of actions by their names, such as {"message.drop": "x,delete"}.  Raises BadInput
-    for an action that there is not, a key that can't be, and two actions that share one."""
+    """Return the user's keys by action name, such as {"message.drop": "x,delete"}.
+
+    Raises BadInput for an unknown action, an invalid key, or a key that two actions share.
+    """
     screens = (PLAY, MENU, LECTURE, COMPARE, COURSE)
     known = {action.name for screen in screens for action in screen}
     established = {action.name for screen in screens for action in screen if not action.yields}
@@ -47,7 +51,7 @@ def keymap(config: Config) -> dict[str, str]:
     for action in PLAY:
         for key in found.get(action.name, "").split(","):
             if key in MOVING:
-                why = f"{printed(key)} moves through lists already"
+                why = f"{printed(key)} is reserved for moving through lists; choose another key"
                 raise wrong(why, *config.place_of(action.name))
     for name, keys in [*found.items()]:
         for key in keys.split(","):
@@ -61,26 +65,26 @@ def keymap(config: Config) -> dict[str, str]:
         for key in found[name].split(","):
             if others := _owners(checked, found, name, key):
                 them = "it" if len(others) == 1 else "them"
-                why = f"{printed(key)} is the key of {' and '.join(others)} already"
-                raise wrong(f"{why}; give {them} another one, too", *config.place_of(name))
+                why = f"{printed(key)} is already bound to {' and '.join(others)}"
+                raise wrong(f"{why}; give {them} another key", *config.place_of(name))
     return found
 
 
 def _each(config: Config, name: str, keys: Any) -> list[str]:
-    """The keys that stand in one text, with commas, or in a list."""
+    """Return the keys in a comma-separated string or a list."""
     several = keys.split(",") if isinstance(keys, str) else keys
     if not isinstance(several, list) or not all(isinstance(key, str) for key in several):
-        why = f'the keys of {name} are to be a text, such as "x,delete"'
+        why = f'the keys of {name} must be a string, such as "x,delete"'
         raise wrong(why, *config.place_of(name))
     return [key.strip() for key in several] or [""]
 
 
 def _key(config: Config, name: str, written: str) -> str:
-    """Textual's name of a key that an action of this name is to have."""
+    """Return Textual's name for a key that the config gives to the action `name`."""
     key = named(written)
     if key is None:
         near = nearest(written, (*NAMES, *CHARACTERS)) if len(written) > 1 else None
-        hint = f"; did you mean {near}?" if near else ", such as x, f5, ctrl+d or ?"
+        hint = f"; did you mean {near}?" if near else "; use a name such as x, f5, ctrl+d or ?"
         raise wrong(f"{written!r} is not a key{hint}", *config.place_of(name))
     return key
 
@@ -88,7 +92,7 @@ def _key(config: Config, name: str, written: str) -> str:
 def _owners(
     screens: Iterable[Sequence[UserAction]], found: dict[str, str], name: str, key: str
 ) -> list[str]:
-    """The other actions that have this key on a screen that has the action of this name."""
+    """Return the other actions that have this key on any screen with the action `name`."""
     beside = [a for screen in screens if name in {a.name for a in screen} for a in screen]
     others = (a.name for a in beside if key in found.get(a.name, a.keys).split(","))
     return [other for other in dict.fromkeys(others) if other != name]

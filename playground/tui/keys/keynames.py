@@ -1,4 +1,4 @@
-"""Names of keys: as Textual has them, as keyboards print them, and as people write them."""
+"""Converts between Textual's key names, printed key labels and the spellings in config files."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ SIGNS = {
     "pageup": "pgup",
     "pagedown": "pgdn",
 }
-"""What stands on keys that are no characters."""
+"""The printed labels of keys that are not characters."""
 
 NAMES = frozenset(key.value for key in Keys if re.fullmatch(r"[a-z0-9]+", key.value))
-"""Of keys that are no characters."""
+"""The names of keys that are not characters."""
 
 MODIFIERS = frozenset({"ctrl", "shift", "alt"})
 
 
 def key_name(character: str) -> str:
-    """Textual's name of the key of a character."""
+    """Return Textual's key name for a character."""
     if character.isalnum():
         return character
     name = re.sub("[- ]", "_", unicodedata.name(character, "").lower())
@@ -33,21 +33,20 @@ def key_name(character: str) -> str:
 
 
 CHARACTERS = {key_name(chr(n)): chr(n) for n in range(33, 256) if chr(n).isprintable()}
-"""Those that keyboards have, by the names of their keys."""
+"""The printable Latin-1 characters, by key name."""
 
 _WRITTEN = {written: name for name, written in SIGNS.items()}
 
 
 def printed(key: str) -> str:
-    """ "ctrl+r" as "^r", "question_mark" as "?"."""
+    """Return a key's printed label: "^r" for "ctrl+r", "?" for "question_mark"."""
     if key.startswith("ctrl+"):
         return f"^{printed(key.removeprefix('ctrl+'))}"
     return SIGNS.get(key) or CHARACTERS.get(key, key)
 
 
 def named(written: str) -> str | None:
-    """Textual's name of a key that is written by that name, by its character, or as it is printed;
-    None if there is no such key."""
+    """Return Textual's name for a key given by name, character or label; None if unknown."""
     if written.startswith("^") and len(written) > 1:
         written = f"ctrl+{written[1:]}"
     *modifiers, base = re.split(r"\+(?=.)", written)

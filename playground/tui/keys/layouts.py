@@ -1,4 +1,4 @@
-"""Keys as they are meant: by their place, whatever letters a keyboard has there."""
+"""Maps keys on Cyrillic and Greek keyboards to the Latin keys in the same position."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ LATIN = {letter: key for keys, letters in PLACES for key, letter in zip(keys, le
 
 
 def meant(event: events.Key, where: DOMNode) -> events.Key:
-    """The key that has this place on a Latin keyboard, unless text is being typed."""
+    """Return the Latin key in the same position, unless the user is typing text."""
     if event.key == "ctrl+@":
         return events.Key("ctrl+space", None)  # most terminals send the same for both
     latin = LATIN.get(event.character or "")

@@ -20,7 +20,7 @@ class CommandScreen(Screen[None]):
 
     @abstractmethod
     def execute(self, typed: str) -> str | None:
-        """Execute one or more lines and return what is wrong, if anything."""
+        """Execute one or more commands and return the error message, if any."""
 
     def possible(self, start: str) -> Iterator[str]:
         """Yield the completions of a line."""

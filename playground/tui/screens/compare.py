@@ -1,4 +1,4 @@
-"""The split screen: one script on several protocols, side by side."""
+"""The comparison screen, which runs one script on several protocols side by side."""
 
 from __future__ import annotations
 
@@ -59,21 +59,22 @@ else:
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
 
 LEAST, LEAST_BESIDE = 25, 68
-"""Columns that a lane needs, and those that it takes to have any beside each other; on a narrower
-screen the chosen lane is shown alone."""
+"""The minimum width of a lane, and of a screen that shows lanes side by side. A narrower screen
+shows only the selected lane.
+"""
 
 FOR_ONE = frozenset({*HISTORY, "until", "save", "changed", *VERBS})
-"""What makes sense in a single lane only."""
+"""Commands that work only in a single lane."""
 
 SMALL = (60, 16)
 BARS, LEAST_TOLD, LEAST_LANE = 2, 4, 6
-"""Rows of title and keys, and those that a pane of what is told, and a lane, have at least."""
+"""The rows of the title and footer, and the minimum heights of the narration and of a lane."""
 
 FRAMED = 2
-"""Rows of a frame."""
+"""The rows that a frame takes."""
 
 TALL, TALLER = 32, 50
-"""Rows from which diagrams are shown as well, and get as much room as the nodes."""
+"""The heights at which diagrams appear, and at which they get as much space as the nodes."""
 
 
 class Compare(QuizScreen, CommandScreen):
@@ -83,17 +84,17 @@ class Compare(QuizScreen, CommandScreen):
     story: LaneStory
 
     class Opened(Message):
-        """A lane is to be played on by itself."""
+        """Asks the app to open a lane as a session of its own."""
 
         def __init__(self, title: str, session: Session, past: list[str]) -> None:
-            """`past` are the lines that led there."""
+            """`past` holds the commands that the lane has executed."""
             super().__init__()
             self.title = title
             self.session = session
             self.past = past
 
     def __init__(self, side_by_side: SideBySide, place: CoursePlace | None = None) -> None:
-        """`place` is the part of a course that this is, if it was opened as one."""
+        """`place` is the comparison's position in a course, if it was opened from one."""
         super().__init__()
         self.place = place
         self.side_by_side = side_by_side
@@ -109,7 +110,7 @@ class Compare(QuizScreen, CommandScreen):
         yield Title()
         with Container(id="told"):
             yield StoryPane("narration")
-            yield Prose(id="differences", indent=2, title="where they differ")
+            yield Prose(id="differences", indent=2, title="differences")
         with Horizontal(id="lanes"):
             yield from self._lanes
         yield from self.command_rows()
@@ -121,7 +122,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def on_mount(self) -> None:
         for pane in self.query("#diagram, #story, #differences"):
-            pane.can_focus = False  # so that the keys are for all lanes
+            pane.can_focus = False  # so that keys act on all lanes
         self.sync()
 
     def on_resize(self, event: events.Resize) -> None:
@@ -131,19 +132,19 @@ class Compare(QuizScreen, CommandScreen):
         self.set_class(columns < max(LEAST * len(self._lanes), LEAST_BESIDE), "-alone")
         self.set_class(rows >= TALL and self._diagrams_fit(columns), "-tall")
         self.set_class(rows >= TALLER, "-taller")
-        sentence = f"{columns}x{rows} is too small to compare in; {SMALL[0]}x{SMALL[1]} is enough."
+        sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
         self.query_one("#too-small", Prose).say([line(sentence)])
         self.query_one("#differences", Prose).say(self._differences())
-        self.call_after_refresh(self._arrange)  # when it is known how far lines are broken
+        self.call_after_refresh(self._arrange)  # once the lines are wrapped
 
     def _diagrams_fit(self, columns: int) -> bool:
-        """One that shows only some of its nodes has arrows that lead nowhere."""
+        """Return whether the diagrams show all their nodes; otherwise arrows would lead nowhere."""
         room = columns // len(self._lanes) - FRAME
         drawn = (Lanes.fit(lane.session.world.rules.pids, room) for lane in self._lanes)
         return self.has_class("-alone") or all(each.left + each.columns <= room for each in drawn)
 
     def _arrange(self) -> None:
-        """What is told comes first, as far as it leaves some room to the lanes."""
+        """Size the narration first, leaving a minimum height for the lanes."""
         story, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
         if not story.columns:
             return  # there was no layout yet
@@ -171,10 +172,10 @@ class Compare(QuizScreen, CommandScreen):
 
     @property
     def following(self) -> CoursePlace | None:
-        """What a course has after this."""
+        """The next part of the course, if any."""
         return course.after(self.side_by_side.path, self.place)
 
-    # ---- showing the present
+    # ---- showing the current state
 
     def sync(self) -> None:
         side_by_side = self.side_by_side
@@ -209,7 +210,7 @@ class Compare(QuizScreen, CommandScreen):
         comparison = self.side_by_side.comparison
         if not self.side_by_side.rows:
             about = [line((visible(comparison.title), "strong")), *paragraphs(comparison.lesson)]
-            about.append(line((f"{key_of('next', COMPARE)} ", "key"), "begins."))
+            about.append(line((f"{key_of('next', COMPARE)} ", "key"), "starts the script."))
             return [*about, *sources(comparison.seeds)]
         row = self.side_by_side.rows[-1]
         if self.story.withheld:
@@ -220,7 +221,7 @@ class Compare(QuizScreen, CommandScreen):
             *asked(self.story),
         ]
         if self.side_by_side.done == self.side_by_side.total:
-            told += [line(("That was the whole script. ", "strong"), "Go on as you like.")]
+            told += [line(("End of the script. ", "strong"), "Continue on your own.")]
         done = [each for each in comparison.step[row.number - 1].do if "$" not in each]
         return [*told, line((visible(" · ".join(done)), "dim"))] if done else told
 
@@ -234,10 +235,12 @@ class Compare(QuizScreen, CommandScreen):
             lines += availability_lines(self.side_by_side, self.app.size.width - FRAME)
         return [*lines, *differences(row)]
 
-    # ---- what the user does
+    # ---- user actions
 
     def advance(self, line: str | None = None) -> str | None:
-        """The next step of the script, or this line in all lanes; returns what is wrong with it."""
+        """Run `line`, or the next step of the script, in all lanes. Return the error message, if
+        any.
+        """
         try:
             turning = self.side_by_side.begin(line)
             if not long_run_screen.soon(turning):
@@ -249,7 +252,7 @@ class Compare(QuizScreen, CommandScreen):
         return None
 
     def _wait_for(self, turning: LongTask[Turn]) -> None:
-        """With a word of how far it is; esc keeps what was done."""
+        """Show a progress dialog for a long turn. Esc stops it and keeps its effects."""
 
         def over(_: str | None) -> None:
             try:
@@ -258,13 +261,13 @@ class Compare(QuizScreen, CommandScreen):
                 self.warn(error.sentence)
                 return
             if self.side_by_side.turns[-1].cut_short:
-                self.warn("stopped after as many steps in each lane that went on")
+                self.warn("stopped; all running lanes took the same number of steps")
 
-        esc = long_run_screen.stops(key_of("back", COMPARE), "undoes it all")
+        esc = long_run_screen.stops(key_of("back", COMPARE), "undoes the whole command")
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
 
     def _show(self, turning: LongTask[Turn]) -> None:
-        """What it has come to."""
+        """Finish a turn and show its result."""
         row = self.side_by_side.finish(turning)
         if self.side_by_side.turns[-1].complete:
             self.story.ask_anew(row.number)
@@ -273,19 +276,19 @@ class Compare(QuizScreen, CommandScreen):
             self._tell_end()
 
     def _tell_end(self) -> None:
-        """Does every lane end as the script says?"""
+        """Warn about each final expectation that a lane does not meet."""
         for name, e in (each for each in self.side_by_side.end() if not each[1].ok):
-            self.warn(f"{name}: expected {e.what} = {e.expected}, and it is {e.got}")
+            self.warn(f"{name}: expected {e.what} = {e.expected}, but got {e.got}")
 
     def execute(self, typed: str) -> str | None:
-        """A line that was typed; returns what is wrong with it."""
+        """Execute a typed command and return the error message, if any."""
         if typed.strip() == "undo":
             self.action_back()
             return None
         verbs = (each.split()[0] for each in typed.split("\n") if each.strip())
         if verb := next((each for each in verbs if each in FOR_ONE), ""):
             key = key_of("open", COMPARE)
-            return f"{verb} is for a single lane: {key} opens the one that is chosen"
+            return f"{verb} works only in a single lane; {key} opens the selected lane"
         return self.advance(typed)
 
     def _act(self, line: str | None = None) -> None:
@@ -296,7 +299,7 @@ class Compare(QuizScreen, CommandScreen):
         self.notify(sentence, markup=False)
 
     def action_next(self) -> None:
-        """In a course what follows the last step is its next part."""
+        """Reveal the answer or take the next step. After the last step, continue the course."""
         side_by_side = self.side_by_side
         if self.story.reveal():
             self.sync()
@@ -333,35 +336,35 @@ class Compare(QuizScreen, CommandScreen):
         self.sync()
 
     def action_scroll(self, by: int) -> None:
-        """The chosen lane up or down, or the narration where it is alone."""
+        """Scroll the selected lane, or the narration if it is maximised."""
         if self.has_class("-told"):
             self.query_one("#story", Prose).action_move(by)
         else:
             self._lanes[self.chosen].query_one(LaneState).action_move(by)
 
     def action_told(self) -> None:
-        """What is told, and where the lanes differ, without the lanes."""
+        """Toggle between all panes and only the narration and differences."""
         self.toggle_class("-told")
         self._arrange()
 
     def action_sideways(self, by: int) -> None:
-        """Its diagram, by a node."""
+        """Scroll the selected lane's diagram by one node."""
         self._lanes[self.chosen].query_one(SpaceTime).shift(by)
 
     def action_copy(self) -> None:
-        """What is told, and where the lanes differ."""
+        """Copy the narration and the differences to the clipboard."""
         told = [plain(each) for each in (*self._story(), *self._differences())]
         self.app.copy_to_clipboard("\n".join(told))
-        self._tell("copied: what is told, and where they differ")
+        self._tell("copied the narration and the differences")
 
     def action_open(self) -> None:
-        """The chosen lane, as a session of its own."""
+        """Open the selected lane as a session of its own."""
         name, lanes = self._lanes[self.chosen].title, self.side_by_side
         title = f"{lanes.comparison.title}: {name}"
         self.post_message(self.Opened(title, lanes.copy(name), lanes.lines(name)))
 
     def action_lecture(self) -> None:
-        """For an audience; when that is left, everything is as it is there."""
+        """Switch to lecture mode. Steps taken there remain when it is closed."""
         lecturing = compare_lecture.CompareLecture(self)
         self.app.push_screen(lecturing, lambda _: self.sync())
 

@@ -1,4 +1,4 @@
-"""The lecture of a comparison: the verdicts on all lanes, and below them the narration."""
+"""Lecture mode for a comparison: the verdicts of all lanes, above the narration."""
 
 from __future__ import annotations
 
@@ -27,10 +27,10 @@ if TYPE_CHECKING:
     from playground.tui.screens.compare import Compare
 
 PICTURE = 33
-"""Columns in which most pictures can be read."""
+"""The width at which most pictures are readable."""
 
 LEAST = 3
-"""Rows of the board for each line of the table, at least."""
+"""The minimum number of screen rows per table row."""
 
 
 class ComparisonView(Presenter):
@@ -45,7 +45,7 @@ class ComparisonView(Presenter):
         self.side_by_side = side_by_side
         self.story = story
         self.hues = story.hues
-        self._pictured: bool | None = None  # None until the lecturer says so
+        self._pictured: bool | None = None  # None until the lecturer chooses
 
     def compose(self) -> ComposeResult:
         yield Heading()
@@ -60,7 +60,7 @@ class ComparisonView(Presenter):
         self.say()
 
     def on_screen_resume(self) -> None:
-        """What takes long has a screen of its own."""
+        """Redraw, since a long command may have run behind a progress dialog."""
         self.call_after_refresh(self.say)
 
     def say(self) -> None:
@@ -114,7 +114,7 @@ class ComparisonView(Presenter):
             take(pane, rows)
 
     def _shows_pictures(self, table: VerdictTable) -> bool:
-        """Verdicts that are all alike do not show how the lanes differ."""
+        """Return whether to show pictures, which is the default when all verdicts are equal."""
         if self._pictured is not None:
             return self._pictured
         sessions = self.side_by_side.sessions.values()
@@ -130,7 +130,7 @@ class ComparisonView(Presenter):
 
 
 class CompareLecture(ComparisonView):
-    """The compare screen below it carries out its actions."""
+    """A comparison's lecture. The comparison screen below it executes its actions."""
 
     BORROWED = IN_COMPARISON
 
@@ -167,7 +167,7 @@ class CompareLecture(ComparisonView):
             self.warn(wrong)
 
     def action_picture(self) -> None:
-        """The pictures of all lanes, or their verdicts again."""
+        """Toggle between the lanes' pictures and their verdicts."""
         if any(each.protocol.pictures for each in self.side_by_side.sessions.values()):
             self._pictured = not self._shows_pictures(verdict_table(self.side_by_side))
             self.say()
@@ -175,7 +175,7 @@ class CompareLecture(ComparisonView):
             super().action_picture()
 
     def action_forward(self) -> None:
-        """The answer to an open question, or else the next step."""
+        """Reveal the answer to an open question, or else take the next step."""
         if self.has_class("-blank"):
             self.action_blank()
         elif self.story.reveal():
@@ -189,7 +189,7 @@ class CompareLecture(ComparisonView):
             self._wait_again()
         elif not self.go_on():
             self._stop()
-            self.tell(f"that was the whole script; {key_of('leave', LECTURE)} leaves")
+            self.tell(f"end of the script; {key_of('leave', LECTURE)} leaves the lecture")
 
     def action_back(self) -> None:
         if self.has_class("-blank"):

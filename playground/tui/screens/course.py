@@ -1,4 +1,4 @@
-"""A course on the screen: what it consists of, and its pages of text."""
+"""The screens of a course: its table of contents and its text pages."""
 
 from __future__ import annotations
 
@@ -34,18 +34,18 @@ else:
     pick_screen = later("playground.tui.dialogs.pick_screen")
 
 BARS = 2
-"""Rows of the title and of the keys."""
+"""The rows of the title and the footer."""
 
 
 class CourseScreen(Screen[None]):
-    """What both have in common: a title, keys, and a place in the course."""
+    """The base of both course screens, with a title, a footer and a position in the course."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(COURSE)]
 
     class Chosen(Message):
-        """This part is to be opened."""
+        """Asks the app to open a part of the course."""
 
         def __init__(self, place: CoursePlace) -> None:
             super().__init__()
@@ -89,7 +89,7 @@ class Parts(CursorLines, can_focus=False):
 
 
 class Contents(CourseScreen):
-    """All parts, to begin with any of them."""
+    """The table of contents, from which any part can be opened."""
 
     def compose(self) -> ComposeResult:
         yield TwoEnds(id="title")
@@ -116,7 +116,7 @@ class Contents(CourseScreen):
         self.query_one(Parts).reveal(self.place.number)
 
     def _line(self, number: int) -> Line:
-        """When it begins, and what it is."""
+        """Return a part's start time, title and duration."""
         place = CoursePlace(self.place.file, number)
         page = place.script is None
         return line(
@@ -143,7 +143,7 @@ class Contents(CourseScreen):
 
 
 class Page(CourseScreen, CommandScreen):
-    """Something to read, in letters as large as there is room for."""
+    """A text page, shown in the largest letters that fit."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["course.tcss", "play.tcss", "lecture.tcss"]
 
@@ -165,10 +165,10 @@ class Page(CourseScreen, CommandScreen):
             await self.run_action("command")
 
     def execute(self, typed: str) -> str:
-        return "this page has no run to act on; esc closes the command line"
+        return "this is a text page, with no run for commands; esc closes the command line"
 
     def lead(self) -> None:
-        """Those who follow on other terminals come along."""
+        """Publish the position for followers on other terminals."""
         leading.lead_page(self.place)
 
     def on_resize(self) -> None:
@@ -185,7 +185,7 @@ class Page(CourseScreen, CommandScreen):
         self._go(self.place.before)
 
     def _go(self, place: CoursePlace | None) -> None:
-        """To another part; where there is none, to the contents."""
+        """Open another part, or the table of contents if there is none."""
         if place is None:
             self.action_menu()
         else:

@@ -1,4 +1,4 @@
-"""The lecture of one run. The gestures of the play screen below it carry out its actions."""
+"""Lecture mode for one run. The play screen below it executes its actions."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class Lecture(LectureView):
         self.play.sync(self.since)
         super().action_leave()
 
-    # ---- showing the present
+    # ---- showing the current state
 
     def sync(self, since: int, until: int | None = None) -> None:
         super().sync(since, until)
@@ -109,7 +109,7 @@ class Lecture(LectureView):
             self._stop()
             self.say()
             back, leave = key_of("back", LECTURE), key_of("leave", LECTURE)
-            self.tell(f"that was the whole script; {back} goes back, {leave} leaves")
+            self.tell(f"end of the script; {back} goes back, {leave} leaves the lecture")
 
     def action_back(self) -> None:
         """Go back by one step of the script, of a search result, or of an unscripted run."""
@@ -170,7 +170,7 @@ class Lecture(LectureView):
         self.say()
 
     def borrowed_action(self, key: str) -> str:
-        """`enter` delivers while a message is highlighted, and otherwise goes forward."""
+        """Return the action for a key. `enter` delivers only while a message is highlighted."""
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
             visible = self.shows_queue and not self.has_class("-blank")
             return "deliver" if visible and self.query_one(Queue).flight else ""

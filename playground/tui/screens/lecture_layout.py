@@ -21,10 +21,10 @@ from playground.views.pictures import Drawings, stacked
 from playground.views.view import fates
 
 EVENTS, MIN_EVENTS = 8, 4
-"""Rows that the diagram and the queue should have, and the fewest that show a line of them."""
+"""The preferred and the minimum height of the diagram and the queue."""
 
 CLUSTER, FULL_CLUSTER = 9, 19
-"""Rows that the cluster view needs beside other panes, and the most that it gets."""
+"""The minimum height of the cluster view beside other panes, and its maximum height."""
 
 QUEUE_COLUMNS = 58
 
@@ -60,7 +60,9 @@ class LectureLayout:
         self._give("narration", said)
 
     def free(self, rest: int, status: list[Line], cluster_first: bool) -> None:
-        """Share `rest` rows off the script. `cluster_first` if it says more than the picture."""
+        """Share `rest` rows off the script. `cluster_first` prefers the cluster view to the
+        picture.
+        """
         self._screen.query_one(Narration).report(status, self._screen.app.size.width)
         self._give("narration", len(status))
         rest -= len(status)
@@ -94,7 +96,7 @@ class LectureLayout:
         return max(rows, 0)
 
     def _fill(self, rows: int, queue: bool) -> None:
-        """Give these rows to the pane that is alone, and a few to the queue if it is in use."""
+        """Give these rows to the maximised pane, and a few to the queue if it is in use."""
         events = max(min(EVENTS, rows // 3), MIN_EVENTS) if queue else 0
         self._events(events, queue)
         self._give("nodes", 0)
@@ -111,7 +113,7 @@ class LectureLayout:
 
     @property
     def _nodes_wanted(self) -> bool:
-        """Panes that are empty, or have to leave out much, say less than the picture."""
+        """Whether to show the nodes. The picture is preferred if they are empty or do not fit."""
         if self.with_nodes is not None:
             return self.with_nodes
         columns, rows = self._screen.app.size
@@ -137,13 +139,15 @@ class LectureLayout:
         return self._give("poster", taken)
 
     def _fates(self, columns: int) -> list[Line]:
-        """In place of the node panes: which nodes have crashed, are Byzantine, or have decided."""
+        """Summarize which nodes have crashed, are Byzantine or have decided, in place of their
+        panes.
+        """
         views = [pane.view for pane in self._screen.query_one(Nodes).panes]
         lines = wrap(fates(views), columns - 2)[:2]
         return [line(" " * ((columns - length(each)) // 2), *each) for each in lines]
 
     def _events(self, rows: int, queue: bool) -> None:
-        """The diagram stays beside the queue if all its lanes fit in half of the screen."""
+        """Show the queue or the diagram, or both if all lanes fit in half of the screen."""
         screen = self._screen
         self._give("events", rows)
         half = screen.app.size.width // 2

@@ -31,7 +31,7 @@ class LectureView(Presenter):
     story: ScriptStory
 
     def __init__(self, game: OpenSession, story: ScriptStory, since: int) -> None:
-        """Changes since the step `since` are marked at first."""
+        """Initially, changes after step `since` are marked."""
         super().__init__(game.place)
         self.game = game
         self.hues = game.hues
@@ -59,7 +59,7 @@ class LectureView(Presenter):
 
     def on_mount(self) -> None:
         for pane in self.query("Nodes, Lines"):
-            pane.can_focus = False  # so that all keys are the presenter's
+            pane.can_focus = False  # so that the lecture receives all keys
         self.sync(self.since)
 
     @property
@@ -76,7 +76,7 @@ class LectureView(Presenter):
         return self.selecting or self.typing or self.story.passed or self.unnarrated
 
     def sync(self, since: int, until: int | None = None) -> None:
-        """Show the present, or the state after step `until`, and mark changes after `since`."""
+        """Show the current state, or that after step `until`, and mark changes after `since`."""
         session = self.game.session
         state = session.state if until is None else session.history.at(until)
         self.since = since

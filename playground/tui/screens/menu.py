@@ -1,4 +1,4 @@
-"""The menu: families, what is in them, and a look at what is highlighted.  Typing filters."""
+"""The menu: families, their entries, and a preview of the highlighted entry. Typing filters."""
 
 from __future__ import annotations
 
@@ -40,12 +40,13 @@ ALL = "all"
 NARROW = 100
 
 SOON, REST = 0.02, 0.1
-"""Seconds that the first screen has for itself, before a protocol is loaded for the preview; and
-those that the highlight rests on something before that is played to see its first screen."""
+"""The delays in seconds before the first preview loads a protocol, and before a highlighted
+scenario is played to preview its first screen.
+"""
 
 
 class Families(CursorLines, can_focus=False):
-    """Which family is shown, or all."""
+    """The list of families, which restricts the menu to one of them."""
 
     def __init__(self, families: list[str]) -> None:
         super().__init__(id="families", title="families")
@@ -66,7 +67,7 @@ class Families(CursorLines, can_focus=False):
 
 
 class Shelf(CursorLines, can_focus=False):
-    """The books that fit, with the names of their families between them."""
+    """The matching entries, under the names of their families."""
 
     def __init__(self) -> None:
         super().__init__(id="shelf", title="choose")
@@ -74,8 +75,7 @@ class Shelf(CursorLines, can_focus=False):
         self._words = ""
 
     def put(self, found: list[MenuEntry], words: str = "") -> None:
-        """Show these.  The highlight stays with its book; with other `words` it goes to the
-        first."""
+        """Show these entries. The highlight stays on its entry unless `words` have changed."""
         here = self.book if words == self._words else None
         self._words = words
         self._rows = []
@@ -99,7 +99,7 @@ class Shelf(CursorLines, can_focus=False):
         return row if isinstance(row, MenuEntry) else None
 
     def move(self, by: int) -> None:
-        """To the next book in that direction, over the names of families."""
+        """Move the highlight by `by` entries, skipping family names."""
         step = 1 if by > 0 else -1
         places = [i for i, row in enumerate(self._rows) if isinstance(row, MenuEntry)]
         beyond = [i for i in places if (i - self.cursor) * step > 0][::step]
@@ -133,7 +133,7 @@ class Menu(Screen[None]):
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(MENU, priority=True)]
 
     class Opened(Message):
-        """A book was chosen."""
+        """An entry was chosen."""
 
         def __init__(self, book: MenuEntry) -> None:
             super().__init__()
@@ -147,10 +147,10 @@ class Menu(Screen[None]):
             self.opened = opened
 
     class Left(Message):
-        """Nothing was chosen."""
+        """The menu was closed without a choice."""
 
     def __init__(self, chosen: str = "") -> None:
-        """`chosen` is the name of the book that is highlighted at first."""
+        """`chosen` is the name of the entry to highlight initially."""
         super().__init__()
         self._books = books()
         self._chosen = chosen
@@ -173,7 +173,7 @@ class Menu(Screen[None]):
     def on_mount(self) -> None:
         self.query_one("#title", TwoEnds).tell(
             line((" Protocol Playground", "strong"), (" · take a protocol apart", "dim")),
-            line((f"{len({b.name for b in self._books})} to choose from ", "dim")),
+            line((f"{len({b.name for b in self._books})} entries ", "dim")),
         )
         self.query_one("#preview", Prose).can_focus = False
         self.query_one(Input).focus()
@@ -190,12 +190,12 @@ class Menu(Screen[None]):
         self.set_class(columns < 60 or rows < 16, "-small")
         self.set_class(columns < NARROW, "-narrow")
         self.query_one("#too-small", Prose).say(
-            [line(f"{columns}x{rows} is too small; 60x16 is enough.")]
+            [line(f"{columns}x{rows} is too small; enlarge the terminal to 60x16.")]
         )
 
     @on(Input.Changed)
     def _filter(self) -> None:
-        words = self.query_one(Input).value.removeprefix("/")  # it begins a search elsewhere
+        words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
         family = self.query_one(Families).family
         fitting = [b for b in self._books if b.fits(words) and not (words and b.family == START)]
         term = TERMS.get(term_of(words))
@@ -223,21 +223,21 @@ class Menu(Screen[None]):
         if not self._looking:
             return
         book = shelf.book
-        nothing = (line(("Nothing fits; esc shows everything.", "dim")),)
+        nothing = (line(("No matches; esc clears the filter.", "dim")),)
         self.query_one("#preview", Prose).say(self._about(book) if book else nothing)
         if self._resting is not None:
             self._resting.stop()
         if book is not None and book.kind == "scenario" and book.family != YOURS:
-            # to look at a file of somebody else's must not run its protocol
+            # Previewing a file from an untrusted folder must not run its protocol.
             self._resting = self.set_timer(REST, partial(self._glimpse, book))
 
     def _about(self, book: MenuEntry) -> tuple[Line, ...]:
-        """A term that was typed is explained first."""
+        """Return an entry's preview, preceded by the definition of the typed term, if any."""
         term = term_of(self.query_one(Input).value.removeprefix("/"))
         return (explained(term), (), *preview(book)) if term else preview(book)
 
     def _glimpse(self, book: MenuEntry) -> None:
-        """What its first screen shows, below what is told of it."""
+        """Add the scenario's first screen below its description."""
         seen = menu_preview.glimpse(book.name)
         if seen and self.query_one(Shelf).book == book:
             self.query_one("#preview", Prose).say((*self._about(book), (), *seen), top=False)
@@ -289,7 +289,7 @@ class Menu(Screen[None]):
         self.query_one("#preview", Prose).action_page(by)
 
     def action_clear(self) -> None:
-        """Show everything; when everything is shown, go back."""
+        """Clear the filter or, if it is already clear, leave the menu."""
         entry, families = self.query_one(Input), self.query_one(Families)
         if not entry.value and not families.cursor:
             self.post_message(self.Left())

@@ -1,4 +1,4 @@
-"""What the menu offers: protocols and scenarios by family, each with a line about it."""
+"""The entries of the menu: protocols and scenarios by family, each with a short description."""
 
 from __future__ import annotations
 
@@ -49,10 +49,10 @@ FAMILIES = (
     "coordination",
     "compare",
 )
-"""In the order in which lectures come to them; others follow."""
+"""The families in teaching order. Any others follow."""
 
 YOURS, MOST = "yours", 100
-"""The family of the scenarios in the present folder, of which so many files are looked at."""
+"""The family of the scenarios in the current folder, and the most files to examine there."""
 
 
 START = "start here"
@@ -65,13 +65,13 @@ FIRST = (
     "detectors/fd_oracle",
     "compare/cap_tour",
 )
-"""For those who open the menu for the first time: in order, and each opens at its first step."""
+"""The lessons for new users, in order. Each opens at its first step."""
 
 
 class MenuEntry(Record):
-    """One thing to open; `kind` is "protocol", "scenario", "comparison", "course" or "continue".
+    """A menu entry, whose `kind` is "protocol", "scenario", "comparison", "course" or "continue".
 
-    `protocol` is the name of the one that it is, or plays; `more` what it is also found by.
+    `protocol` names the protocol that it is or plays. `more` is additional text for searching.
     """
 
     kind: str
@@ -114,8 +114,9 @@ def _words(text: str) -> set[str]:
 
 
 def books() -> list[MenuEntry]:
-    """Continue first, when a journal is left; then what was saved in this folder, and where to
-    start; then families, each protocol with its scenarios; then earlier runs."""
+    """Return all entries: the run to continue, local scenarios, first lessons, each family's
+    protocols with their scenarios, and earlier runs.
+    """
     journals, packaged = [*all_left()], _packaged()
     first = [replace(b, family=START) for name in FIRST for b in packaged if b.name == name]
     return [
@@ -128,7 +129,7 @@ def books() -> list[MenuEntry]:
 
 
 def _packaged() -> list[MenuEntry]:
-    """By family."""
+    """Return the installed courses, challenges, protocols, scenarios and comparisons, by family."""
     found: list[MenuEntry] = []
     titles = protocol_index.titles()
     protocols = [_protocol(name, titles.get(name, "")) for name in protocol_index.in_order()]
@@ -149,7 +150,7 @@ def _packaged() -> list[MenuEntry]:
 
 
 def _difficulty(lesson: MenuEntry) -> tuple[bool, bool]:
-    """First the run in which all goes well, and last those in which something breaks."""
+    """Return a sort key that puts fault-free lessons first and violations last."""
     return not lesson.name.endswith(
         ("_happy", "_basic", "_normal", "_steady")
     ), "violated" in lesson.more
@@ -181,7 +182,7 @@ def _protocol(name: str, title: str) -> MenuEntry:
 
 
 def _yours() -> list[MenuEntry]:
-    """Other files may be TOML, too, but only a scenario begins with the name of its protocol."""
+    """Return the scenarios in the current folder: the TOML files that name a protocol."""
     preview.cache_clear()  # they may have changed
     if (offered := host.current.files()) is not None:
         return [_file(name, family) for name, family in offered.items()]
@@ -203,10 +204,10 @@ def _file(name: str, family: str) -> MenuEntry:
 
 
 def _scenario(name: str, path: Path, family: str) -> MenuEntry:
-    """Without reading the file as TOML: there are hundreds before the menu is there."""
+    """Build a scenario's entry. Parsing hundreds of files as TOML would delay the menu."""
     try:
         source = text_of(path)
-    except BadInput:  # a file that lies here by chance may be closed to us
+    except BadInput:  # an unrelated file may be unreadable
         source = ""
     top = f"\n{source}".partition("\n[")[0]  # also where the first line begins a table
     title, lesson, protocol = (_key(top, key) for key in ("title", "lesson", "protocol"))
@@ -238,7 +239,7 @@ def _key(source: str, key: str) -> str:
 
 @cache
 def preview(book: MenuEntry) -> tuple[Line, ...]:
-    """What is told of a book beside the list."""
+    """Return the description shown beside the list."""
     if book.kind == "continue":
         return (
             line((visible(book.title), "strong")),
@@ -305,24 +306,24 @@ def _about_scenario(book: MenuEntry, found: Scenario) -> list[Line]:
     lines += [(), *markdown.paragraphs(found.lesson), ()]
     setup = ", ".join(f"{k} = {v}" for k, v in found.setup.items())
     lines.append(
-        line(("plays ", "dim"), found.protocol, (f" with {setup}" if setup else "", "dim"))
+        line(("protocol ", "dim"), found.protocol, (f" with {setup}" if setup else "", "dim"))
     )
     if found.challenge:
         lines.append(line(("par ", "dim"), f"{found.challenge.par} moves"))
     count = len(found.step)
     lines.append(line(("script ", "dim"), f"{count} step{'s' if count != 1 else ''}"))
     if found.step:
-        lines += [(), line(("It begins:", "dim"))]
+        lines += [(), line(("First step:", "dim"))]
         lines += markdown.paragraphs(found.step[0].say)
         lines += [line(("  ", ""), (visible(each), "code")) for each in found.step[0].do[:6]]
     if found.end:
         ends = " · ".join(f"{k} {_spelled(v)}" for k, v in list(found.end.items())[:6])
-        lines += [(), line(("It ends with ", "dim"), visible(ends))]
+        lines += [(), line(("Expected result: ", "dim"), visible(ends))]
     return lines + story.sources(found.seeds)
 
 
 def _spelled(expected: Any) -> str:
-    """What is expected, in words."""
+    """Format an expected value."""
     match expected:
         case dict():
             return ", ".join(f"{count} {kind}" for kind, count in expected.items())

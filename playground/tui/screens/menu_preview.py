@@ -1,4 +1,4 @@
-"""The first screen of a scenario, in the few lines that the menu has for it."""
+"""A compact preview of a scenario's first screen, for the menu."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ from playground.tui.screens.menu_entries import MenuEntry
 from playground.views.view import NodeView, node_view, say
 
 NODES, MESSAGES = 9, 6
-"""How many of them are drawn at most; more are counted."""
+"""The most nodes and messages to list; the rest are counted."""
 
 
 def setup_of(entry: MenuEntry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
-    """The protocol that an entry plays, and its set-up.  Raises BadInput."""
+    """Load the protocol and the set-up of an entry. Raises BadInput."""
     if entry.kind != "scenario":
         return catalog.load(entry.protocol), {}
     file = scenario.load(scenarios.find(entry.name))
@@ -29,8 +29,10 @@ def setup_of(entry: MenuEntry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
 
 @cache
 def glimpse(name: str) -> tuple[Line, ...]:
-    """The nodes and what is in flight after the first step of the script.  Nothing where the
-    scenario can't be opened; opening it then says why."""
+    """Return the nodes and the messages in flight after the script's first step.
+
+    The result is empty if the scenario cannot be loaded; opening it reports the error.
+    """
     try:
         playback = Playback(scenario.load(scenarios.find(name)))
         if playback.total:
@@ -63,4 +65,4 @@ def _few(lines: list[Line], most: int, what: str) -> list[Line]:
     more = len(lines) - most
     if more <= 0:
         return lines
-    return [*lines[:most], line((f"  … and {more} {what}{'s' if more > 1 else ''} more", "dim"))]
+    return [*lines[:most], line((f"  … and {more} more {what}{'s' if more > 1 else ''}", "dim"))]

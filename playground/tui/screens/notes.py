@@ -1,4 +1,4 @@
-"""The lecturer's notes, on a terminal that the audience does not see.  They follow the lecture."""
+"""The lecturer's notes, which follow the lecture on a terminal that the audience does not see."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from playground.tui.widgets.bars import TwoEnds
 from playground.tui.widgets.prose import Prose
 
 PACE = 0.2
-"""Seconds between two looks at where the lecture is."""
+"""The interval in seconds at which the lecture's position is polled."""
 
 
 class Notes(Screen[None]):
@@ -43,7 +43,7 @@ class Notes(Screen[None]):
 
     def on_mount(self) -> None:
         self.query_one("#now", Prose).say(
-            [line("Begin a lecture on another terminal: L on any scenario, or a course.")]
+            [line("Start a lecture in another terminal: press L in a scenario or a course.")]
         )
         self.set_interval(PACE, self._follow)
         self._follow()
@@ -74,7 +74,7 @@ class Notes(Screen[None]):
         self.query_one("#next", Prose).say(self._notes.following)
 
     def action_reset(self) -> None:
-        """To the minute at which this part should begin: after a rehearsal, or to begin midway."""
+        """Set the clock to this part's planned start, after a rehearsal or when starting midway."""
         self._zero = time.time() - 60 * self._notes.minute
         self._follow()
 

@@ -1,4 +1,4 @@
-"""The play screen: one session, and everything that is to be seen of it."""
+"""The play screen, which shows one session in all its panes."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ else:
 
 
 class Play(QuizScreen):
-    """It shows the present; its parts do what the keys say."""
+    """Shows the session's current state, and delegates key actions to its parts."""
 
     BLANK = True
     CSS_PATH = "play.tcss"
@@ -111,14 +111,14 @@ class Play(QuizScreen):
         self._typing: AwaitMount | None = None
 
     def __getattr__(self, name: str) -> Any:
-        """An action of the registry is carried out by one of the parts."""
+        """Look up an `action_` method in the screen's parts."""
         if name.startswith("action_"):
             for part in self._actors:
                 if hasattr(part, name):
                     return getattr(part, name)
         raise AttributeError(name)
 
-    # ---- what is on it
+    # ---- layout and lifecycle
 
     def compose(self) -> ComposeResult:
         session = self.game.session
@@ -130,7 +130,7 @@ class Play(QuizScreen):
             yield PicturePane(session)
             yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
             yield Queue(session.state)
-            yield Prose(id="effect", indent=2, title="what it would do")
+            yield Prose(id="effect", indent=2, title="preview")
             yield SpaceTime(session)
             yield Prose(id="moment", indent=3)
             yield Log()
@@ -158,37 +158,40 @@ class Play(QuizScreen):
 
     @property
     def gone(self) -> bool:
-        """Is the screen being taken down?  Its panes go first."""
+        """Whether the screen is being closed. Its panes are removed first."""
         return not (self.display and self.is_attached)
 
     async def ready_to_type(self) -> None:
-        """The lines to type into are there.  Who opens the screen need not wait for them."""
+        """Mount the command line and the filter, which are deferred to speed up the first frame."""
         if self._typing is None and self.is_attached:  # it may have been killed at once
             self._typing = self.mount(*entry.rows(self.game.session), before="#keys")
         if self._typing is not None:
             await self._typing
 
     def notice(self, text: str, wrong: bool = True) -> None:
-        """A sentence that goes away by itself."""
+        """Show a temporary notification."""
         self.notify(
             visible(text, keep="\n"), severity="warning" if wrong else "information", markup=False
         )
 
     def on_screen_resume(self, event: events.ScreenResume) -> None:
-        """Nobody need wait until all is styled once more: a new theme reaches covered screens."""
+        """Skip the slow restyling on resume; theme changes already reach covered screens."""
         event.refresh_styles = False
 
     def on_resize(self, event: events.Resize) -> None:
         self.panes.lay_out(*event.size)
         if self._shown is not None:
             self.show_title()
-        self.call_after_refresh(self._show_effect)  # in the columns that it then has
+        self.call_after_refresh(self._show_effect)  # with its new width
 
-    # ---- showing the present
+    # ---- showing the current state
 
     def sync(self, since: int | None = None, until: int | None = None) -> None:
-        """Show the present; what changed since the step `since` (by default the last) is marked.
-        With `until` the moment after that step, while the story tells of the present already."""
+        """Show the current state, marking changes after step `since` (by default, the last step's).
+
+        With `until`, show the state after that step instead; the narration still shows the current
+        one.
+        """
         session = self.game.session
         state = session.state if until is None else session.history.at(until)
         first = max(state.step - 1, 0) if since is None else min(since, state.step)
@@ -226,8 +229,11 @@ class Play(QuizScreen):
         self.query_one(Title).tell(*ends)
 
     def _show_effect(self) -> None:
-        """What the highlighted message would do; in the diagram, what the chosen step did.  While
-        something long is under way it stays as it is: what is in the queue may have arrived."""
+        """Preview the highlighted message or, in the diagram, describe the selected step.
+
+        Do nothing during a long command, because the messages on screen may already have been
+        delivered.
+        """
         state = self.game.session.state
         if self._shown is not state or self.gone:
             return
@@ -244,9 +250,9 @@ class Play(QuizScreen):
         if step:
             self._show_moment(*diagram.told(columns))
         elif queue.flight is None:
-            some = "Nothing that fits is in flight; esc shows all."
+            some = "No message matches the filter; esc clears it."
             nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
-            self._prose("effect", "what it would do", [nothing, *what_else(self.game)])
+            self._prose("effect", "preview", [nothing, *what_else(self.game)])
         else:
             found = preview(self.game.session, queue.flight)
             title = f"what {queue.flight.name} would do · {found.title}"
@@ -254,7 +260,7 @@ class Play(QuizScreen):
             self._prose("effect", title, lines, origin(queue.flight))
 
     def _show_moment(self, title: str, told: list[Line]) -> None:
-        """The chosen step or steps, beside the diagram or in its tab."""
+        """Describe the selected steps, beside the diagram or in its tab."""
         hint = f"{key_of('code')} shows all"
         self._prose("effect", title, told, hint)
         first = line((f" {title}: ", "now"), *told[0], (f" · {hint}", "dim"))
@@ -265,7 +271,7 @@ class Play(QuizScreen):
         self._show_effect()
 
     def _prose(self, id: str, title: str, paragraphs: list[Line], about: str = "") -> None:
-        """Show these, and say so if there are more than can be seen."""
+        """Show paragraphs in a pane, with a hint if they overflow it."""
         prose = self.query_one(f"#{id}", Prose)
         prose.say(paragraphs, about=about)
         prose.entitle(visible(title), prose.more)
@@ -296,18 +302,18 @@ class Play(QuizScreen):
         bar.tell(line(*command, f" · {told}" if told else ""), self._badges())
 
     def _badges(self) -> Line:
-        """Which classes of detectors the outputs so far still satisfy."""
+        """Return the failure detector classes that the outputs so far still satisfy."""
         possible = self._witness.classes() if self._witness.needed else None
         return badges(possible) if possible is not None else ()
 
-    # ---- verdicts that need a look ahead are made when there is time
+    # ---- verdicts that need lookahead are computed when idle
 
     def show_words(self, words: dict[str, Word]) -> None:
         self._words = words
         self._show_verdicts()
 
     def judge_soon(self) -> None:
-        """Verdicts not while it runs by itself: the next step comes too soon."""
+        """Schedule the verdicts and the valence. A live run leaves no time for the verdicts."""
         if self.auto.moving:
             self.judge.no_more()
         else:
@@ -315,16 +321,16 @@ class Play(QuizScreen):
         self.valence.soon()
 
     def show_valence(self, words: str) -> None:
-        """Not while a question is open, which it might answer."""
+        """Show the valence, unless it might give away the answer to an open question."""
         self.query_one(PropertyBar).tell_valence("" if self.story.open else words)
 
-    # ---- what widgets tell
+    # ---- messages from widgets
 
     @on(Lines.Moved, "#queue")
     @on(Lines.Moved, "#diagram")
     @on(SpaceTime.Zoomed)
     def _highlighted(self) -> None:
-        """Whoever goes through messages or steps wants to know what they do."""
+        """Update the preview when the selection moves."""
         self._show_effect()
 
     def on_descendant_focus(self) -> None:

@@ -38,10 +38,10 @@ TAB_OF = {"effect": "queue", "log": "diagram"}
 """The tabs of the panes that have none of their own."""
 
 EDGES = 2
-"""Rows of a frame."""
+"""The rows that a frame takes."""
 
 BARS = 5
-"""Rows of the bars around the panes."""
+"""The rows of the bars around the panes."""
 
 PICTURE_ROWS = range(8, 12)
 """Rows to reserve for a picture, whose final height is unknown: most have a row for each node."""
@@ -76,7 +76,7 @@ class PlayLayout:
         if not was_small and screen.focused is not None and screen.focused.id in PANES:
             self._focused = screen.focused.id
         screen.set_class(small, "-small")
-        sentence = f"{columns}x{rows} is too small to play in; {SMALL[0]}x{SMALL[1]} is enough."
+        sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
         screen.query_one("#too-small", Prose).say([line(sentence)])
         if self._compact and not was_compact and self._focused != "queue":
             self._tab = TAB_OF.get(self._focused, self._focused)
@@ -105,7 +105,7 @@ class PlayLayout:
         self.share()
 
     def show_queue(self) -> None:
-        """Only another pane that fills the screen can hide the queue."""
+        """Make the queue visible. Only a maximised pane can hide it."""
         if "queue" not in self._plan:
             self.show_alone("")
 
@@ -130,7 +130,7 @@ class PlayLayout:
         if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
             plan = self._planned(area._replace(height=bottom))
         screen.query_one(Tabs).choose(self._tab, {TAB_OF.get(name, name) for name in plan})
-        if "story" in plan and self._story.answered:  # the answer stands at the end
+        if "story" in plan and self._story.answered:  # the answer is at the end
             hidden = self._story_rows(plan["story"].width) - plan["story"].height
             screen.query_one("#story", Prose).jump(hidden)
         if plan == self._plan:
@@ -164,7 +164,7 @@ class PlayLayout:
 
 
 def _queue_columns(nodes: Iterable[Role]) -> int:
-    """Judge the length of labels by the number of fields, as no message has been sent yet."""
+    """Estimate the queue's width from the number of message fields, as none has been sent yet."""
     events = {event for node in nodes for part in kinds(node) for event in part.handlers}
     long = any(issubclass(event, Message) and len(event.names()) > 2 for event in events)
     return QUEUE_COLUMNS if long else SHORT_QUEUE_COLUMNS

@@ -16,10 +16,10 @@ from playground.views.canvas import GOOD_PITCH
 Plan = dict[str, Region]
 
 QUEUE_COLUMNS = 74
-"""Enough for a message such as "AppendEntries term 7 · heartbeat · commit 9"."""
+"""A width that fits a message such as "AppendEntries term 7 · heartbeat · commit 9"."""
 
 SHORT_QUEUE_COLUMNS = 55
-"""Enough where no message has more than two fields."""
+"""A width that is enough if no message has more than two fields."""
 
 MIN_PREVIEW_COLUMNS = 34
 MIN_QUEUE_ROWS, QUEUE_ROWS = 4, 8
@@ -31,19 +31,19 @@ DIAGRAM_MARGINS = 35
 """Columns of the diagram besides its lanes: frame, step numbers and notes."""
 
 WIDE = 160
-"""Columns from which the log is shown as well as the diagram."""
+"""The minimum width at which the log is shown as well as the diagram."""
 
 NODE_COLUMNS = 11
 """Columns that a node needs in the cluster view."""
 
 
 class Needs(NamedTuple):
-    """What a session needs throughout.
+    """The space that a session needs throughout its run.
 
-    story_rows    rows of the longest narration in so many columns; None in free play
-    node_rows     rows that the node panes take, given the columns and a limit
-    picture_rows  0 if the protocol has no picture
-    queue_columns the least width of the queue beside the diagram
+    story_rows     the height of the longest narration at a given width; None in free play
+    node_rows      the height of the node panes, given a width and a limit
+    picture_rows   0 if the protocol has no picture
+    queue_columns  the minimum width of the queue beside the diagram
     """
 
     nodes: int
@@ -54,10 +54,10 @@ class Needs(NamedTuple):
 
 
 class Wishes(NamedTuple):
-    """What may change during a session.
+    """The layout inputs that can change during a session.
 
     tab         the pane that the user has chosen
-    story_rows  rows of the present narration in so many columns; None if there is none
+    story_rows  the height of the current narration at a given width; None if there is none
     companion   the pane beside the narration: "picture" or "cluster"
     log         whether the log replaces the diagram
     """

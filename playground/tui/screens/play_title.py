@@ -30,7 +30,7 @@ def cluster_title() -> str:
 def title_ends(
     session: Session, title: str, columns: int, searching: str, running: str
 ) -> tuple[Line, Line]:
-    """Return both ends of the bar.  The model gives way first, and the present faults last."""
+    """Return both ends of the title bar. The model is dropped first, and the faults last."""
     world, step, tip = session.world, session.state.step, session.history.branch.tip
     broken = len(session.outside())
     verdict: Cell = ("assumptions hold", "dim")

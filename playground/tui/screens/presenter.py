@@ -1,4 +1,4 @@
-"""What every lecture has: a heading, the narration, votes, notes, and a presenter's keys."""
+"""The base of all lecture screens: heading, narration, votes, notes and presenter keys."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ SMALL = (60, 16)
 COMMAND_ROWS = 2
 
 NOTES, FRAME = 8, 4
-"""Rows that notes may have, and columns of the frame around them."""
+"""The maximum height of the notes, and the columns that their frame takes."""
 
 
 class Presenter(Pacing, CommandScreen):
@@ -52,7 +52,7 @@ class Presenter(Pacing, CommandScreen):
     story: Questions
 
     def __init__(self, place: CoursePlace | None) -> None:
-        """`place` is the part of a course that this is, if it was opened as one."""
+        """`place` is the lecture's position in a course, if it was opened from one."""
         super().__init__()
         self.place = place
         self._notes = False
@@ -61,13 +61,13 @@ class Presenter(Pacing, CommandScreen):
     def on_resize(self, event: events.Resize) -> None:
         columns, rows = event.size
         self.set_class(columns < SMALL[0] or rows < SMALL[1], "-small")
-        sentence = f"{columns}x{rows} is too small to lecture in; {SMALL[0]}x{SMALL[1]} is enough."
+        sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
         self.query_one("#too-small", Prose).say([line(sentence)])
         self.say()
 
     @property
     def running(self) -> str:
-        """The speed of the protocol, while it runs by itself."""
+        """The speed indicator during a live run, or else ""."""
         return ""
 
     @property
@@ -76,8 +76,8 @@ class Presenter(Pacing, CommandScreen):
         return Look(self.has_class("-blank"), self._large, running=self.running)
 
     def head(self, title: str, place: str, noted: str) -> int:
-        """Heading and notes; returns how many rows are left for the rest."""
-        remark = self.running or ("▶ by itself" if self._auto else "")
+        """Show the heading and the notes, and return the number of remaining rows."""
+        remark = self.running or ("▶ auto" if self._auto else "")
         self.query_one(Heading).announce(visible(title), place, remark)
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
@@ -90,11 +90,13 @@ class Presenter(Pacing, CommandScreen):
         return rows - 1 - taken - COMMAND_ROWS * self.typing
 
     def title_page(self, title: str) -> NarrationText:
-        """How a script with questions begins, as its lesson would give the answers away."""
+        """Return the opening page of a script with questions, whose summary would reveal the
+        answers.
+        """
         return NarrationText([line(visible(title))])
 
     def asking(self, told: list[Line]) -> NarrationText:
-        """What is told; with it the question of the present step, and the votes so far."""
+        """Combine the narration with the current question and its votes."""
         question = self.story.question
         if question is None:
             return NarrationText(told)
@@ -113,7 +115,7 @@ class Presenter(Pacing, CommandScreen):
             lines.append(line("  ", mark, "  ", (visible(choice), "good" if right else ""), *tally))
         return lines
 
-    # ---- what the presenter does
+    # ---- presenter actions
 
     def borrowed_action(self, key: str) -> str:
         """Return the play screen's action for a key that the lecture does not use itself."""
@@ -153,17 +155,17 @@ class Presenter(Pacing, CommandScreen):
         self.tell("the cluster view shows one run; open a lane to see it")
 
     def action_picture(self) -> None:
-        self.tell("there is no picture here")
+        self.tell("there is no picture to show")
 
     def go_on(self) -> bool:
-        """In a course the last step leads to its next part; False elsewhere."""
+        """Open the next part of the course. Return False outside a course."""
         if self.place is not None:
             self._stop()
             self.app.call_later(self.app.run_action, "following")
         return self.place is not None
 
     def go_back(self) -> None:
-        """In a course the beginning of a script leads back to the part before it."""
+        """Open the previous part of the course, if this is one."""
         if self.place is not None:
             self._stop()
             self.app.call_later(self.app.run_action, "previous")
@@ -175,10 +177,10 @@ class Presenter(Pacing, CommandScreen):
             self.say()
 
     def action_votes(self) -> None:
-        """All at once, as they were counted in the hall."""
+        """Open a form for entering all vote counts at once."""
         question = self.story.question
         if question is None:
-            self.tell("nothing is asked here")
+            self.tell("this step has no question")
             return
         form = vote_form.form(question, self.story.votes)
 
@@ -193,17 +195,19 @@ class Presenter(Pacing, CommandScreen):
         self.notify(sentence, markup=False)
 
     def action_large(self) -> None:
-        """Large letters, or the terminal's own."""
+        """Toggle large letters."""
         self._large = not self._large
         self.say()
 
     def action_copy(self) -> None:
         self.app.copy_to_clipboard(self.query_one(Narration).text)
-        self.tell("copied: what is told")
+        self.tell("copied the narration")
 
     def on_click(self, event: events.Click) -> None:
-        """As a presenter's mouse does: on, and back by the other button.  A click on a choice is a
-        vote, and one on the heading offers everything else."""
+        """Go forward on a left click and back on a right click.
+
+        A click on a choice adds a vote, and a click on the heading opens the help.
+        """
         if self.typing or (event.widget is not None and event.widget.id in ("queue", "keys")):
             return
         narration = self.query_one(Narration)
@@ -225,7 +229,7 @@ class Presenter(Pacing, CommandScreen):
         await self._run(event.action)
 
     def action_blank(self) -> None:
-        """Nothing but the background, till the next key."""
+        """Blank the screen until the next key press, or restore it."""
         self.toggle_class("-blank")
         self.say()
 
@@ -237,7 +241,7 @@ class Presenter(Pacing, CommandScreen):
         self.app.push_screen(HelpScreen(help_page((*LECTURE, *self.BORROWED))), self.picked)
 
     def picked(self, value: str | None) -> None:
-        """An action."""
+        """Run the action that was chosen from the help or the palette."""
         if value:
             self.call_later(self._run, value)
 

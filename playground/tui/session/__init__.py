@@ -1,1 +1,1 @@
-"""What all screens with a session share: the open session, its story, its verdicts, its pace."""
+"""State shared by all screens with a session: the open session, narration, verdicts and pacing."""

@@ -77,7 +77,7 @@ class Divergence:
         return [e for e in results if not e.ok]
 
     def _matches(self, left: int) -> bool:
-        """Is the world the script's own, apart from duplicates in flight?"""
+        """Return whether the world equals the script's own, apart from duplicates in flight."""
         playback, session = self._playback, self._playback.session
         if session.state.step > COMPARED:
             return False

@@ -1,4 +1,4 @@
-"""Verdicts that look ahead are made when there is time, so that no key has to wait for them."""
+"""Computes the verdicts that need lookahead in idle time, so that they never delay a key press."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from playground.session.verdicts import Slowly, Word
 from playground.tui.session.open_session import OpenSession
 
 PATIENCE = 0.15
-"""Seconds without a key before verdicts are made that take time."""
+"""The idle time in seconds before slow verdicts are computed."""
 
 SLICE, BREATH = 0.005, 0.002
-"""Seconds that go into them at once, and that keys and drawing have before more of them."""
+"""The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 
 class Judge:
-    """Tells the verdicts of the present moment of a screen, and shows them by `show`."""
+    """Computes the verdicts for a screen's current state and passes them to `show`."""
 
     def __init__(
         self, screen: Screen[None], game: OpenSession, show: Callable[[dict[str, Word]], None]
@@ -32,7 +32,7 @@ class Judge:
         self._judging: Timer | None = None
 
     def soon(self) -> None:
-        """Make all verdicts once nothing is done for a moment."""
+        """Schedule the verdicts for the next idle period."""
         self.no_more()
         session = self._game.session
         goals = {p.name for p in session.properties if p.kind == "eventually"}
@@ -47,7 +47,7 @@ class Judge:
             self._judging = None
 
     def _judge(self, state: State, slowly: Slowly[dict[str, Word]]) -> None:
-        """A little of it; then more, if nothing else was done."""
+        """Compute for one time slice, and schedule the next unless the state has changed."""
         self._judging = None
         until = perf_counter() + SLICE
         while self._game.session.state is state:

@@ -1,4 +1,4 @@
-"""What the script of a comparison tells and asks."""
+"""The narration and the questions of a comparison's script."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class LaneStory(Questions):
         return line(("in all lanes: ", "dim"), (visible(done), "code"))
 
     def told(self) -> list[Line]:
-        """The narration of the present step alone; before the first one, what it is all about."""
+        """Return the current step's narration or, before the first step, the lesson's summary."""
         if reason := self.withheld:
             return [self._last_turn(), reason]
         comparison, done = self._lanes.comparison, self._lanes.done
@@ -56,7 +56,7 @@ class LaneStory(Questions):
 
 
 def _commands(comparison: Comparison) -> Iterator[str]:
-    """Those of the script, and those that its words stand for."""
+    """Yield the script's commands and the expansions of its `$words`."""
     for step in comparison.step:
         yield from step.do
     for lane in comparison.lane:

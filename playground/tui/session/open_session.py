@@ -1,4 +1,4 @@
-"""What is on the table: a session, the script that it follows, and the journal that it writes."""
+"""An open session, together with the script that it follows and the journal that it writes."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ else:
     course = later("playground.catalog.course")
 
 EARLY = 100
-"""Steps in which most values come into play."""
+"""The number of initial steps to scan for values to colour."""
 
 CONTINUED = ", continued"
-"""Ends the title of what is saved."""
+"""The suffix of a saved scenario's title."""
 
 
 class OpenSession:
-    """One session on the screen.  Errors are BadInput, and change nothing."""
+    """A session on the screen. Its methods raise BadInput on errors and then change nothing."""
 
     def __init__(
         self, session: Session, playback: Playback | None, log: Journal, title: str = ""
@@ -43,13 +43,13 @@ class OpenSession:
         self.playback = playback
         self.journal = log
         self.left: int | None = None
-        """Where the script had been left before its last step began; None if it had not been."""
+        """The step at which the run had left the script before its last scripted step, or None."""
         self._title = title
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
         self._unreplayed: tuple[Sequence[Move], list[int]] = (), []  # with the branches' tips
         self.place: course.CoursePlace | None = None
-        """The part of a course that this is, if it was opened as one."""
+        """The session's position in a course, if it was opened from one."""
         script = playback.scenario.step if playback else ()
         past = session.past(range(1, min(session.state.step, EARLY) + 1))
         self.hues = Hues((*(do for step in script for do in step.do), *(e.command for e in past)))
@@ -59,15 +59,16 @@ class OpenSession:
     def open(
         cls, name: str, until: int | None = None, setup: dict[str, Any] | None = None
     ) -> OpenSession:
-        """A scenario after so many steps of its script, by default where it wants to be opened; or
-        a protocol in this `setup`, with its workload submitted.  Raises BadInput."""
+        """Open a scenario after `until` steps of its script (by default its `start`), or a protocol
+        in this `setup` with its workload submitted. Raises BadInput.
+        """
         if scenarios.exists(name):
             playback = Playback(scenario.load(scenarios.find(name)))
             game = cls(playback.session, playback, Journal.begin(playback.session, playback))
             game._go_to(playback.scenario.start if until is None else until)
             return game
         if until:
-            raise BadInput(f"{name} has no script, of which --until could name a step")
+            raise BadInput(f"{name} has no script; --until works only with a scenario")
         return cls.free_play(catalog.load(name), setup or {})
 
     @classmethod
@@ -91,7 +92,7 @@ class OpenSession:
         return cls.free_play(protocol, setup)
 
     def reloaded(self, replay: Replay, moves: Sequence[Move]) -> OpenSession:
-        """The successor of this session, after `moves` were replayed on edited files."""
+        """Return this session's successor, after `moves` were replayed on edited files."""
         session, playback = replay.session, replay.playback
         log = self.journal
         if not self._is_example:
@@ -115,8 +116,11 @@ class OpenSession:
 
     @classmethod
     def example(cls, name: str) -> OpenSession:
-        """A scenario to look at in the middle of something else.  It has no journal, which would be
-        resumed in place of the session below it, and leads on to no course."""
+        """Open a scenario as an example on top of another session.
+
+        It has no journal, which would be resumed in place of that session's, and leads to no
+        course.
+        """
         playback = Playback(scenario.load(scenarios.find(name)))
         game = cls(playback.session, playback, Journal(Path()))
         game._is_example = True
@@ -124,7 +128,7 @@ class OpenSession:
         return game
 
     def _go_to(self, number: int) -> None:
-        """Carry out the script up to this step; all of it can be undone."""
+        """Execute the script up to step `number`. These steps can be undone."""
         while self.scripted and self.playback is not None and self.playback.done < number:
             self.playback.skip()
             self.journal.script(self.playback.done, self.playback.first)
@@ -132,9 +136,9 @@ class OpenSession:
 
     @classmethod
     def resumed(cls, resuming: LongTask[Resumed]) -> OpenSession:
-        """What an earlier session left, as far as it was carried out again."""
+        """Return an earlier session, as far as its journal could be replayed."""
         resumed = resuming.end()
-        assert resumed is not None, "also stopped, it comes to something"
+        assert resumed is not None, "even a stopped task has a result"
         log = Journal.go_on(resumed)
         log.renew()
         game = cls(resumed.session, resumed.playback, log)
@@ -143,8 +147,7 @@ class OpenSession:
 
     @classmethod
     def of_lane(cls, title: str, session: Session, past: Sequence[str]) -> OpenSession:
-        """A lane of a comparison, to be played on by itself; `past` are the lines that led it
-        there."""
+        """Open a comparison's lane as its own session. `past` holds the lane's commands so far."""
         return cls(session, None, Journal.begin(session, None, past=past), title)
 
     @property
@@ -159,39 +162,41 @@ class OpenSession:
 
     @property
     def following(self) -> course.CoursePlace | None:
-        """What a course has after this."""
+        """The next part of the course, if any."""
         if self.playback is None or self._is_example:
             return None
         return course.after(self.playback.file.path, self.place)
 
     @property
     def scripted(self) -> bool:
-        """Is there a step of the script that was not done yet?"""
+        """Whether the script has any steps left."""
         return self.playback is not None and self.playback.done < self.playback.total
 
     def begin(self) -> LongTask[Taken]:
-        """The next step of the script, to be gone on with to its end before `finish`."""
+        """Start the next step of the script, as a task to complete before calling `finish`."""
         if self.playback is None:
             raise BadInput("there is no script; s takes a step of the schedule")
         self.left = self.playback.left
         return self.playback.begin()
 
     def finish(self, begun: LongTask[Taken]) -> Played:
-        """That was the next step of the script."""
-        assert self.playback is not None, "it has begun"
+        """Record that the next step of the script is complete, and return its result."""
+        assert self.playback is not None, "begin() needs a script"
         played = self.playback.finish(begun)
         self.journal.script(played.number, self.playback.first)
         return played
 
     def end(self) -> list[Expectation]:
-        """What the scenario says of its end, if that is where we are."""
+        """Check the scenario's final expectations, if the script has ended."""
         if self.playback is None or self.scripted:
             return []
         return self.playback.end()
 
     def saving(self, name: str) -> LongTask[Path]:
-        """Writes a scenario that replays to the present moment; finds the file's path.  Raises
-        BadInput if nothing can have this name."""
+        """Return a task that saves the run so far as a scenario and yields its path.
+
+        Raises BadInput for an invalid file name.
+        """
         from playground.scripts.save import file_of
 
         path = file_of(name)
@@ -209,28 +214,30 @@ class OpenSession:
 
     @property
     def began(self) -> int:
-        """The session's step after which the last command began, or the last step of the script.
-        Also of a session that was resumed."""
+        """The step after which the last command or scripted step began, even after a resume."""
         here = self.session.state.step
         script = self.playback.told if self.playback else []
         steps = [taken[0] - 1 for taken, _ in script if taken and taken[-1] == here]
         return max(steps or [end for end in self.session.ends() if end < here], default=0)
 
     def since(self, first: int) -> int:
-        """Where the step of the script began that was carried out after the step `first`: before
-        that, if a part of it had been done already."""
+        """Return where the scripted step executed after step `first` began.
+
+        That is before `first` if part of it had already been executed.
+        """
         return min(first, self.began) if self.session.state.step > first else first
 
     def back(self) -> bool:
-        """Back in the script, by a step of it or to where it was left; without one by a step of the
-        session.  False if this is the beginning."""
+        """Undo one step of the script, or return to where the run left it; without a script, undo
+        one step. Return False at the start of the run.
+        """
         here, script = self.session.state.step, self.playback
         to = script.before if script is not None and script.total else max(here - 1, 0)
         if to < here:
             self.session.do(c.UndoCommand(here - to))
         elif script is None or not script.done:
             return False
-        else:  # the present step did nothing that could be undone
+        else:  # the current step had no effect to undo
             script.unmark()
             self.journal.script(script.done, script.first)
         return True

@@ -1,4 +1,4 @@
-"""What goes on by itself: each step stays for as long as it takes an audience to read it."""
+"""Auto-advance, which shows each step for as long as an audience needs to read it."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from textual.screen import Screen
 from textual.timer import Timer
 
 PACES = (0.5, 0.7, 1.0, 1.4, 2.0)
-"""Of reading, as multiples of the usual one."""
+"""The reading speeds, as multiples of the default."""
 
 READ, LEAST = 0.4, 4.0
-"""Seconds that a word takes an audience, and that each step stays at least."""
+"""The reading time per word and the minimum time per step, in seconds."""
 
 
 class Pacing(Screen[None]):
-    """A screen that can be left to itself."""
+    """A screen that can advance automatically."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -25,28 +25,28 @@ class Pacing(Screen[None]):
     @property
     @abstractmethod
     def read(self) -> str:
-        """What there is to read."""
+        """The text that the audience has to read."""
 
     @property
     @abstractmethod
     def ahead(self) -> bool:
-        """Is there something that it could go on with?"""
+        """Whether there is a next step."""
 
     @property
     @abstractmethod
     def looked_at(self) -> bool:
-        """Can it be seen?  Else somebody wants to talk about something else."""
+        """Whether the screen is visible. Auto-advance waits while it is blank or covered."""
 
     @abstractmethod
     def say(self) -> None:
-        """Show what there is to read, and whether it goes on by itself."""
+        """Show the narration and the auto-advance indicator."""
 
     @abstractmethod
     def action_forward(self) -> None:
-        """Go on."""
+        """Advance by one step."""
 
     def action_auto(self) -> None:
-        """By itself, or not any more."""
+        """Toggle auto-advance."""
         if self._auto is None:
             self._wait()
         else:
@@ -56,11 +56,11 @@ class Pacing(Screen[None]):
     def action_pace(self, by: int) -> None:
         self._pace = max(0, min(len(PACES) - 1, self._pace + by))
         self._wait_again()
-        self.notify(f"reading at {PACES[self._pace]:g} times the usual pace", markup=False)
+        self.notify(f"auto-advance at {PACES[self._pace]:g} times the normal speed", markup=False)
 
     @property
     def seconds(self) -> float:
-        """How long the present step stays when it goes by itself."""
+        """The time for which auto-advance shows the current step."""
         return max(LEAST, READ * len(self.read.split())) / PACES[self._pace]
 
     def _wait(self) -> None:
@@ -68,7 +68,7 @@ class Pacing(Screen[None]):
         self._auto = self.set_timer(self.seconds, self._go_on)
 
     def _wait_again(self) -> None:
-        """Each step stays for as long as it takes, whoever brought it about; the last one stays."""
+        """Restart the timer after any step, manual or automatic. Stop at the last step."""
         if self._auto is None:
             return
         if self.ahead:

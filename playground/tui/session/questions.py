@@ -1,4 +1,4 @@
-"""What a script asks the audience: the votes, and whether the answer has been shown."""
+"""The state of a script's questions: the votes, and whether each answer has been revealed."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ from playground.text.styled_text import Line
 
 
 class Questions(ABC):
-    """A question is asked first, and answered at the next `next`."""
+    """Tracks a script's questions. A step shows its question, and the next `next` reveals the
+    answer.
+    """
 
     def __init__(self) -> None:
         self._answered: set[int] = set()
@@ -21,7 +23,7 @@ class Questions(ABC):
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
-        """What the present step of the script asks, if anything, and its number."""
+        """Return the current step's question, if any, and the step's number."""
 
     @property
     @abstractmethod
@@ -42,7 +44,7 @@ class Questions(ABC):
         return self._picked.get(self._question()[1])
 
     def reveal(self) -> bool:
-        """Answer the question that is open; False if there is none."""
+        """Reveal the answer to the open question. Return False if there is none."""
         question, number = self._question()
         if question is None or number in self._answered:
             return False
@@ -57,19 +59,19 @@ class Questions(ABC):
             self.reveal()
 
     def ask_anew(self, number: int) -> None:
-        """The step of this number has just been done."""
+        """Reset the question of a step that has just been executed."""
         self._answered.discard(number)
         self._picked.pop(number, None)
         self._votes.pop(number, None)
 
     @property
     def question(self) -> Question | None:
-        """What the present step of the script asks."""
+        """The current step's question, if any."""
         return self._question()[0]
 
     @property
     def votes(self) -> Counter[int]:
-        """How many of the audience are for each choice, by its number from 1."""
+        """The number of votes for each choice, numbered from 1."""
         return self._votes.setdefault(self._question()[1], Counter())
 
     @votes.setter
@@ -78,10 +80,10 @@ class Questions(ABC):
 
     @property
     def answered(self) -> bool:
-        """Has the answer been shown?"""
+        """Whether the answer has been revealed."""
         return self._question()[1] in self._answered
 
     @property
     def open(self) -> bool:
-        """Is there a question whose answer has not been shown?"""
+        """Whether there is a question whose answer has not been revealed."""
         return self.question is not None and not self.answered

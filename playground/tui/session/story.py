@@ -1,4 +1,4 @@
-"""What the story pane says: where the script is, what it asks, what it expected."""
+"""The text of the narration pane: the current step, its question and unmet expectations."""
 
 from __future__ import annotations
 
@@ -34,21 +34,21 @@ else:
     page_text = later("playground.explain.page_text")
 
 LONGEST = 200
-"""Steps of a try at a challenge that are looked through after each of them."""
+"""The length in steps up to which a challenge attempt is graded after every step."""
 
 RECAP = 140
-"""Columns of commands that stand in for a missing recap."""
+"""The maximum width of the commands that stand in for a missing recap."""
 
 BRIGHT = {"": "strong", "strong": "kind", "code": "kind"}
 
-END = line(("That was the whole script. Go on as you like.", "kind"))
+END = line(("End of the script. Continue on your own.", "kind"))
 
 SHORT = 45
-"""Columns that choices may take beside each other: any narration has more."""
+"""The total width up to which choices share a line; every narration pane is wider."""
 
 
 class ScriptStory(Questions):
-    """Follows the script of a game."""
+    """Narrates the script of an open session."""
 
     def __init__(self, game: OpenSession) -> None:
         super().__init__()
@@ -56,11 +56,11 @@ class ScriptStory(Questions):
         self._divergence = Divergence(game.playback) if game.playback else None
         self._preloaded = bool(game.playback and game.playback.done >= game.playback.scenario.start)
         self._graded: tuple[State, Grade] | None = None
-        self.trail: Trail | None = None  # what a search has found
+        self.trail: Trail | None = None  # the trace that a search found
 
     @property
     def walked(self) -> int | None:
-        """How many steps are done of the way that a search has found; None elsewhere."""
+        """The number of steps taken along the search's trace, or None if the run is not on it."""
         return self.trail.at(self._game.session) if self.trail is not None else None
 
     def longest(self, columns: int) -> int:
@@ -82,13 +82,13 @@ class ScriptStory(Questions):
 
     @property
     def found_more(self) -> bool:
-        """Is there another step on that way?"""
+        """Whether the search's trace has another step."""
         done = self.walked
         return self.trail is not None and done is not None and done < len(self.trail.answer.told)
 
     @property
     def place(self) -> str:
-        """How far one is, on that way or in the script; "" without either."""
+        """The position in the trace or the script, such as "3 of 8"; "" without either."""
         playback = self._game.playback
         if self.trail is not None and (done := self.walked) is not None:
             return f"{done} of {len(self.trail.answer.told)}"
@@ -96,7 +96,7 @@ class ScriptStory(Questions):
 
     @property
     def heading(self) -> str:
-        """Where one is; also that the script was left, as long as there is more of it."""
+        """The pane's heading: the position, and whether the run has left an unfinished script."""
         if self.trail is not None and self.walked is not None:
             return f"{self.trail.answer.name} · {self.place}"
         if self._task is not None:
@@ -108,7 +108,7 @@ class ScriptStory(Questions):
         return f"narration · {self.place}{back}" if self.place else "narration"
 
     def heard(self, played: Played) -> list[Expectation]:
-        """Remember how a step went; returns the expectations that it did not meet."""
+        """Record the result of a step and return its unmet expectations."""
         assert self._divergence is not None
         self._divergence.record(played)
         self.ask_anew(played.number)
@@ -120,13 +120,13 @@ class ScriptStory(Questions):
 
     @property
     def proof(self) -> int | None:
-        """The step that shows the answer, once it is given."""
+        """The step that demonstrates the answer, once that is revealed."""
         if self.question is None or not self.answered or self._game.playback is None:
             return None
         return self._game.playback.proof(self._question()[1])
 
     def told(self) -> list[Line]:
-        """The narration of the present step alone; before the first one, what it is all about."""
+        """Return the current step's narration or, before the first step, the lesson's summary."""
         playback = self._game.playback
         assert playback is not None
         if reason := self.withheld:
@@ -159,7 +159,7 @@ class ScriptStory(Questions):
         lines += [line((visible(" · ".join(did)), "dim"))] if did else []
         if done == playback.scenario.start and not playback.left:
             lines += [
-                line((f"{key_of('undo_all')} ", "key"), ("goes back to what came before", "dim")),
+                line((f"{key_of('undo_all')} ", "key"), ("goes back to the earlier steps", "dim")),
             ]
         return lines
 
@@ -182,7 +182,7 @@ class ScriptStory(Questions):
         return grading.Task(playback.file)
 
     def _rules(self) -> list[Line]:
-        """Of a challenge: what is to be done, and by which means."""
+        """Return a challenge's goal and its allowed moves."""
         task = self._task
         if task is None:
             return []
@@ -192,7 +192,7 @@ class ScriptStory(Questions):
 
     @property
     def _grade(self) -> Grade | None:
-        """The grade of a challenge whose goal has been reached, by fair means or not."""
+        """The grade of a challenge whose goal has been reached, whether or not by allowed moves."""
         session, task = self._game.session, self._task
         if task is None:
             return None
@@ -208,7 +208,7 @@ class ScriptStory(Questions):
         return self._graded[1] if self._graded[1].reached else None
 
     def _result(self, grade: Grade) -> list[Line]:
-        """What replaces the task of a challenge once its goal is reached."""
+        """Return the text that replaces a challenge's task once its goal is reached."""
         if grade.wrong:
             again = line((f"{key_of('undo')} ", "key"), "undoes a step.")
             return [
@@ -238,18 +238,19 @@ class ScriptStory(Questions):
 
     @property
     def asking(self) -> bool:
-        """Does the present step ask something?"""
+        """Whether the current step has a question."""
         return self._question()[0] is not None
 
     @property
     def passed(self) -> bool:
-        """Has one gone on by oneself, and neither by the script nor on a way that was found?"""
+        """Whether the user has taken steps that follow neither the script nor a search's trace."""
         playback = self._game.playback
         return self.walked is None and playback is not None and playback.passed
 
     def needed(self) -> list[Line]:
-        """What is to be read before one goes on: what the script tells, and all choices of what it
-        asks; or where one is on the way that a search has found."""
+        """Return the lines that must be visible before the user continues: the narration and all
+        choices of its question, or the position in a search's trace.
+        """
         if self.trail is not None and (walked := self.walked) is not None:
             return way(self.trail.answer, walked)
         playback = self._game.playback
@@ -261,14 +262,14 @@ class ScriptStory(Questions):
             return [bright(reason)]
         if not playback.done:
             title = line((visible(playback.scenario.title), "strong"))
-            return [title, *self.told(), line((f"{key_of('next')} ", "key"), "begins.")]
+            return [title, *self.told(), line((f"{key_of('next')} ", "key"), "starts the script.")]
         over = playback.done == playback.total and not self.open
         before = recap(playback.scenario, playback.done) if self._preloaded else []
         return [*before, *map(bright, self.told()), *asked(self), *self._rules(), *([END] * over)]
 
     @property
     def hint(self) -> str:
-        """What to press for the answer, while there is one; at the end, for what comes next."""
+        """The keys that answer the open question or, at the end, continue the course."""
         if self.open:
             return how_to_answer(self, key_of("next"))
         playback = self._game.playback
@@ -277,7 +278,7 @@ class ScriptStory(Questions):
 
     @cached_property
     def _protocol(self) -> list[Line]:
-        """Without a script: the promise of the protocol, and how to begin."""
+        """The text for free play: the first keys to try, and the protocol's description."""
         protocol = self._game.session.protocol
         lines = [line((visible(protocol.title), "strong")), *promise(protocol)]
         hint = line(
@@ -302,7 +303,7 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
 
 
 def asked(story: Questions) -> list[Line]:
-    """The question of the present step with its choices."""
+    """Return the current step's question and its choices."""
     question = story.question
     if question is None:
         return []
@@ -325,7 +326,7 @@ def _choice(story: Questions, question: Question, number: int) -> Line:
 
 
 def _feedback(story: Questions, question: Question) -> Line:
-    """The result of the user's pick. It takes the blank line above the question: nothing moves."""
+    """Return the feedback on the user's answer. It replaces a blank line, so that nothing moves."""
     if story.picked is None:
         return ()
     if question.choices[story.picked - 1] == question.answer:
@@ -340,18 +341,18 @@ def how_to_answer(story: Questions, reveal_key: str) -> str:
 
 
 def sources(seeds: Iterable[str]) -> list[Line]:
-    """Where a script is from, but not lines of lecture notes, which readers do not have."""
+    """Return a script's sources, without line codes such as A:404, which readers cannot resolve."""
     named = [visible(seed) for seed in seeds if not re.fullmatch(r"[A-Z]:[\d-]+", seed)]
     return [(), line((f"From {', '.join(named)}.", "dim"))] if named else []
 
 
 def bright(paragraph: Line) -> Line:
-    """Nothing on the screen is as bright as what is to be read now."""
+    """Brighten a paragraph, so that the current narration stands out on the screen."""
     return tuple((text, BRIGHT.get(tag, tag)) for text, tag in paragraph)
 
 
 def promise(protocol: ProtocolFile) -> list[Line]:
-    """The docstring of a protocol, a line for each of its paragraphs and sections."""
+    """Return a protocol's docstring, with a line for each paragraph and section."""
     lines: list[Line] = []
     for label, texts in page_text.sections(protocol.doc):
         head = line((f"{label}. " if label else "", "strong"))
@@ -360,7 +361,7 @@ def promise(protocol: ProtocolFile) -> list[Line]:
 
 
 def way(answer: SearchReport, done: int) -> list[Line]:
-    """Where one is on a way that was found: what has just happened, and what comes next."""
+    """Describe a position in a search's trace: the last step and the next one."""
     total = len(answer.told)
     head = line((visible(answer.head), "bad" if answer.bug else "strong"))
     lines = [prose(answer.told[done - 1])] if done else [head]
@@ -378,7 +379,7 @@ def way(answer: SearchReport, done: int) -> list[Line]:
 
 
 def next_one(following: CoursePlace | None) -> str:
-    """How to get from the end of a script to what a course has next; "" if there is nothing."""
+    """Return the hint that leads to the next part of a course, or "" if there is none."""
     return f"{key_of('app.following')} next: {visible(following.title)}" if following else ""
 
 
@@ -386,6 +387,6 @@ def failure(expected: Expectation) -> Line:
     return line(
         ("✗ expected ", "bad"),
         f"{visible(expected.what)} = {visible(expected.expected)}, ",
-        ("and it is ", "bad"),
+        ("but got ", "bad"),
         visible(expected.got),
     )

@@ -25,7 +25,7 @@ INSTRUCTIONS = {
 
 
 def story_of(game: OpenSession) -> ScriptStory:
-    """The kind of narration that a session needs."""
+    """Return the narrator for a session: a tutorial's, if its scenario has exercises."""
     if game.playback is not None and game.playback.scenario.exercise:
         return TutorialStory(game, game.playback)
     return ScriptStory(game)
@@ -58,7 +58,9 @@ class TutorialStory(ScriptStory):
                 self._feedback = ()
             else:
                 keys = f"{key_of('undo')} undoes a step, {key_of('return')} resets the run"
-                self._feedback = line((f"That was something else, which is fine: {keys}.", "warn"))
+                self._feedback = line(
+                    (f"That was a different action, which is fine: {keys}.", "warn")
+                )
         return self._exercises[self._completed] if self._completed < len(self._exercises) else None
 
     @property

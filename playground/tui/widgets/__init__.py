@@ -1,1 +1,1 @@
-"""Widgets that draw plain lines of cells.  They hold no world, and no rule of any protocol."""
+"""Widgets that draw lines of cells. They contain no simulation or protocol logic."""

@@ -1,4 +1,4 @@
-"""Letters with a mark such as ä and É, made of the picture of the letter and of the mark."""
+"""Composes the bitmaps of accented letters, such as ä and É, from a letter and a mark."""
 
 from __future__ import annotations
 
@@ -24,16 +24,16 @@ BELOW = {"\u0323": "##", "\u0326": ".##", "\u0327": ".##", "\u0328": ".##"}
 """A row of dots for each combining mark."""
 
 DOTTED = "ij"
-"""They have no dot below another mark."""
+"""The letters that lose their dot under an accent."""
 
 ALIKE = str.maketrans(
     "\u2018\u2019\u201a\u201c\u201d\u201e\u00ab\u00bb\u2010\u2011\u2212", '\'\',"""""---'
 )
-"""Quotation marks, hyphens and minus are drawn as those of a keyboard."""
+"""Maps typographic quotation marks, hyphens and the minus sign to ASCII."""
 
 
 def made(char: str, pictures: Mapping[str, Picture]) -> Picture:
-    """The picture of a character that has none of its own; () if it can't be made."""
+    """Compose the bitmap of a character that has none; return () if that is impossible."""
     parts = normalize("NFD", char.translate(ALIKE))
     letter = parts[0]
     found = pictures.get(letter, ())
@@ -54,12 +54,12 @@ def _undotted(rows: Picture) -> Picture:
 
 
 def _above(rows: Picture, mark: str) -> Picture:
-    """In the room above a small letter; a tall one gives up its third row for it."""
+    """Put a mark above a letter. A tall letter gives up its third row for it."""
     tall = "#" in rows[0] + rows[1]
     letter = (rows[0], rows[1], *rows[3:]) if tall else rows[1:]
     return _set([mark, *letter], max(len(mark), len(rows[0])))
 
 
 def _set(rows: list[str], width: int) -> Picture:
-    """Each in the middle."""
+    """Centre each row."""
     return tuple(row.center(width, ".") for row in rows)

@@ -1,4 +1,4 @@
-"""The bars around the panes, a line each: title, tabs, verdicts, what came last, keys."""
+"""The one-line bars around the panes: title, tabs, verdicts, last step and footer."""
 
 from __future__ import annotations
 
@@ -37,17 +37,17 @@ else:
     view = later("playground.views.view")
 
 TABBED = (100, 30)
-"""Below so many columns and rows one panel at a time is shown, and bars are brief."""
+"""The screen size below which panes become tabs and the bars are abbreviated."""
 
 ROOMY_TABS = 70
-"""Columns from which the tabs have margins."""
+"""The minimum width at which the tabs have margins."""
 
 APART = "   "
-"""What stands between two hints."""
+"""The gap between two hints."""
 
 
 class Bar(Lines, can_focus=False):
-    """Lines that are as wide as the screen; they are drawn anew when it changes."""
+    """Full-width lines that are redrawn when the screen is resized."""
 
     def draw(self, columns: int) -> Sequence[Line]:
         return ()
@@ -63,7 +63,7 @@ class Bar(Lines, can_focus=False):
 
 
 class TwoEnds(Bar):
-    """One line with something at each end; the left end gives way."""
+    """A line with text at both ends. The left end is truncated if they do not fit."""
 
     def __init__(self, *, id: str) -> None:
         super().__init__(id=id)
@@ -96,7 +96,7 @@ class Title(TwoEnds):
         super().__init__(id="title")
 
     def on_click(self, event: events.Click) -> None:
-        """The model at the right end has terms."""
+        """Explain a clicked term in the model summary at the right end."""
         word = self.word_under(event)
         term = term_of(TITLE_TERMS.get(word, word))
         if term and event.x >= self.columns - length(self._ends[1]):
@@ -105,7 +105,7 @@ class Title(TwoEnds):
 
 
 class Buttons(Bar):
-    """Words that can be clicked: each runs an action of the screen."""
+    """Clickable words, each of which runs an action of the screen."""
 
     class Pressed(Message):
         def __init__(self, action: str) -> None:
@@ -119,19 +119,19 @@ class Buttons(Bar):
     def row(
         self, buttons: Sequence[tuple[Sequence[Cell], str]], between: str, indent: int = 1
     ) -> Line:
-        """The buttons side by side; remembers where each is."""
+        """Lay out the buttons in a row and record their positions."""
         cells: list[Cell] = [(" " * indent, "")]
         at = indent
         self._spots = []
         for parts, action in buttons:
             size = sum(width(text) for text, _ in parts)
             self._spots.append((at, at + size, action))
-            cells += [*parts, (between, "")]  # the last one is taken away
+            cells += [*parts, (between, "")]  # the last gap is removed below
             at += size + len(between)
         return tuple(cells[:-1] if buttons else cells)
 
     def places(self) -> list[tuple[Region, str]]:
-        """Where the buttons are on the screen, and what they do; none if it is not shown."""
+        """Return the screen region and the action of each button; none if the bar is hidden."""
         x, y, _, height = self.region
         return [(Region(x + a, y, b - a, height), act) for a, b, act in self._spots if height]
 
@@ -143,22 +143,23 @@ class Buttons(Bar):
 
 
 class Hints(Buttons):
-    """Keys of what lies over the screen: (key, what it does, action); where there is no room for
-    all, the last ones give way."""
+    """A dialog's key hints, each (key, label, action). The last ones are dropped if they do not
+    fit.
+    """
 
     def __init__(self, *hints: tuple[str, str, str]) -> None:
         super().__init__(id="hints")
         self._hints = hints
 
     def tell(self, *hints: tuple[str, str, str]) -> None:
-        """These from now on."""
+        """Replace the hints."""
         if hints != self._hints:
             self._hints = hints
             self.redraw()
 
     @property
     def breadth(self) -> int:
-        """Columns in which all of them can be told."""
+        """The width needed to show all hints."""
         return sum(width(f"{key} {label}{APART}") for key, label, _ in self._hints)
 
     def draw(self, columns: int) -> Sequence[Line]:
@@ -178,15 +179,18 @@ ENTER = {
     "nodes": ("details", "focused.inspect"),
     "diagram": ("go there", "focused.travel"),
 }
-"""What enter does in a pane, in a word and as an action."""
+"""The label and the action of enter in each pane."""
 
 
-TYPING = ((("enter", "keep the filter"), "focused.keep"), (("esc", "no filter"), "focused.close"))
-"""The keys that there are while a filter is typed; all others are letters of it."""
+TYPING = (
+    (("enter", "keep the filter"), "focused.keep"),
+    (("esc", "clear the filter"), "focused.close"),
+)
+"""The keys that work while a filter is being typed; all others are text."""
 
 
 class KeyBar(Buttons):
-    """The keys that matter most, as many as there is room for."""
+    """The footer, with as many of the most important keys as fit."""
 
     def __init__(self, actions: Sequence[UserAction]) -> None:
         super().__init__(id="keys")
@@ -194,7 +198,7 @@ class KeyBar(Buttons):
         self._typing = False
 
     def enter(self, pane: str) -> None:
-        """Tell what enter does in the pane that has the keys."""
+        """Update the label of enter for the focused pane."""
         self._typing = pane == "sieve"
         label, action = ENTER.get(pane, ENTER["queue"])
         self._actions = [
@@ -211,7 +215,7 @@ class KeyBar(Buttons):
 
 
 def fitting(actions: Sequence[UserAction], columns: int) -> list[UserAction]:
-    """Those of the footer that find room, the most important first, in their own order."""
+    """Return the most important footer actions that fit, in their original order."""
     chosen: list[UserAction] = []
     for action in sorted(actions, key=lambda a: -a.footer):
         size = width(action.key) + 1 + width(action.label) + 2
@@ -257,8 +261,7 @@ class Tabs(Buttons):
 
 
 class PropertyBar(Bar):
-    """Each verdict; one that is violated takes the whole bar, and says which facts clash.  A click
-    anywhere tells more."""
+    """The verdict bar. A violation fills it with its details; a click opens the verdict page."""
 
     def __init__(self) -> None:
         super().__init__(id="verdicts")
@@ -271,26 +274,28 @@ class PropertyBar(Bar):
             self.redraw()
 
     def redraw(self) -> None:
-        """Its height is known before it is laid out, as it is as wide as the screen."""
+        """Redraw the bar. Its height is known before layout, since it is as wide as the screen."""
         self.show(self.draw(self.columns or self.app.size.width))
         take(self, self.count() if self.violated else None)
 
     def tell_valence(self, words: str) -> None:
-        """Which decisions can still come."""
+        """Show which decisions are still possible."""
         if words != self._valence:
             self._valence = words
             self.redraw()
 
     @property
     def violated(self) -> list[PropertyRow]:
-        """Bugs first, then in the order of the protocol, which names what matters most first."""
+        """The violated properties: bugs first, then in the protocol's order, which is by
+        importance.
+        """
         return sorted((r for r in self._rows if r.word == "violated"), key=lambda r: not r.bug)
 
     def draw(self, columns: int) -> Sequence[Line]:
         if self.violated:
             return self._broken(columns)
         if not self._rows and not self._valence:
-            return [line((" no property is promised here", "dim"))]
+            return [line((" this protocol declares no properties", "dim"))]
         told = (cell for verdict in self._calm(columns - 1) for cell in (*verdict, ("  ", "")))
         return [clip_line(line(" ", *told), columns)]
 
@@ -325,7 +330,7 @@ class PropertyBar(Bar):
         return [((pad(text, columns), "alarm"),) for text in (*above, last)]
 
     def _calm(self, columns: int) -> list[Line]:
-        """Goals in full, if there is room; of what holds as many names as there is room for."""
+        """Lay out the goals, in full if they fit, and as many safety properties as fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
         right = self._right(goals, words=True)
@@ -347,7 +352,7 @@ class PropertyBar(Bar):
         return [*left, *right]
 
     def _right(self, goals: Iterable[PropertyRow], words: bool) -> list[Line]:
-        """Goals, by their signs alone where there is no room for words, and the valence."""
+        """Return the goals, with or without their verdict `words`, and the valence."""
         tags = {"reached": "good", "livelock": "bad", "blocked": "bad", "open": "warn"}
         right: list[Line] = []
         for row in goals:

@@ -1,4 +1,4 @@
-"""A table that fills its room, in letters as large as that allows."""
+"""A table that fills its area, in the largest letters that fit."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Board(Lines, can_focus=False):
         super().__init__(id=id)
 
     def tell(self, lanes: Sequence[str], table: VerdictTable, room: tuple[int, int]) -> None:
-        """Show this in so many columns and rows."""
+        """Show a verdict table within `room` (columns, rows)."""
         columns, rows = room
         names = [visible(name) for name, _, _ in table.rows]
         label = max(map(width, names), default=0) + 4
@@ -68,7 +68,7 @@ def _fill(cells: Line, columns: int) -> Line:
 
 
 def _enlarged(name: str, cells: Sequence[Line], label: int, each: int) -> list[Line]:
-    """The cells in large letters; nothing if one has no room for them."""
+    """Draw a row's cells in large letters; return no lines if any does not fit."""
     drawn = [large(cell, each - 2) for cell in cells]
     if any(part is None or len(part) > LARGE.rows for part in drawn):
         return []
@@ -83,7 +83,7 @@ def _enlarged(name: str, cells: Sequence[Line], label: int, each: int) -> list[L
 
 
 def _spread(parts: Sequence[list[Line]], rows: int) -> list[Line]:
-    """With as much room between them as there is, up to two rows."""
+    """Centre the parts vertically, with up to two blank rows between them."""
     used = sum(map(len, parts))
     between = max(0, min(2, (rows - used) // (len(parts) + 1)))
     above = max(0, (rows - used - between * (len(parts) - 1)) // 2)

@@ -22,7 +22,7 @@ else:
 
 
 class ClusterPane(Lines):
-    """Fills whatever room it is given, and draws nothing while it is hidden."""
+    """The cluster view. It fills its area, and draws nothing while hidden."""
 
     RULED: ClassVar[bool] = False
 

@@ -17,7 +17,7 @@ MIN_VALUE = 6
 
 
 def headline_lines(rows: Sequence[VariableRow], columns: int, height: int, up: bool) -> list[Line]:
-    """The first rows, one line each.  Spare lines go to values that do not fit beside the name."""
+    """Return the first rows, one line each. Spare lines go to values that do not fit."""
     shown = rows[: max(height, 0)]
     names = [_name(row, columns) for row in shown]
     aligned = min(max(map(width, names), default=0), columns // 2)
@@ -40,7 +40,7 @@ def headline_lines(rows: Sequence[VariableRow], columns: int, height: int, up: b
 
 
 def headlines_in_line(rows: Sequence[VariableRow], columns: int, up: bool) -> Line:
-    """As many of the first rows as fit into one line, and the number of the others."""
+    """Return as many of the first rows as fit on one line, and a count of the others."""
     cells: Line = ()
     for index, row in enumerate(rows):
         later = len(rows) - index - 1
@@ -55,7 +55,7 @@ def headlines_in_line(rows: Sequence[VariableRow], columns: int, up: bool) -> Li
 
 
 def full_lines(rows: Sequence[VariableRow], columns: int, up: bool) -> list[list[Line]]:
-    """For each row, its whole value wrapped over as many lines as it needs."""
+    """Return each row's full value, wrapped over as many lines as it needs."""
     aligned = min(max((width(row.name) for row in rows), default=0), columns // 2)
     found = []
     for row in rows:
@@ -79,14 +79,14 @@ def _is_sufficient(row: VariableRow, value: str) -> bool:
 
 
 def _below(row: VariableRow, columns: int, height: int) -> list[str]:
-    """The whole value wrapped at spaces, if that fits; otherwise one shortened line."""
+    """Return the whole value wrapped at spaces if that fits, or else one shortened line."""
     lines = wrap(row.now, max(columns, 1), break_long_words=False, break_on_hyphens=False)
     fits = len(lines) <= height and all(width(part) <= columns for part in lines)
     return lines if fits else [_value(row, columns)]
 
 
 def _name(row: VariableRow, columns: int) -> str:
-    """The row's name.  To make room for the value it loses its layers, then its last words."""
+    """Return the row's name, dropping its layers and then its last words to fit the value."""
     name, room = row.name, columns - MARGIN
     while "." in name and width(name) + width(row.now) > room:
         name = name.partition(".")[2]
@@ -100,7 +100,7 @@ def _value(row: VariableRow, columns: int) -> str:
 
 
 def _head(row: VariableRow, name: str) -> Line:
-    """The disk mark, the change mark and the name."""
+    """Return the disk mark, the change mark and the name."""
     changed = row.was is not None
     marks = ("■" if row.stable else " ", "dim"), ("▸" if changed else " ", "now")
     return line(*marks, (name, "now" if changed else "dim"), " ")

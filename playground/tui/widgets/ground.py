@@ -1,4 +1,4 @@
-"""What the panes lie on, and cover."""
+"""A cheap background container for panes, and a helper that sets a widget's height."""
 
 from __future__ import annotations
 
@@ -7,14 +7,18 @@ from textual.widget import Widget
 
 
 class Ground(Container):
-    """It has nothing to draw but its colour, so Textual need not ask at each step what it is."""
+    """A container that draws only its background colour, so Textual need not render it at each
+    step.
+    """
 
     BLANK = True
 
 
 def take(widget: Widget, rows: int | None) -> bool:
-    """It gets so many rows, or what its style sheet says.  Only if it has others, as that asks for
-    layout: is that so?"""
+    """Set a widget's height (None for the style sheet's) and return whether it changed.
+
+    An unchanged height is not assigned, because that would trigger a layout.
+    """
     height = widget.styles.inline.height
     if (height and height.value) == rows:
         return False

@@ -1,4 +1,4 @@
-"""A lane of the split screen: a session beside others, drawn as the same lines for each."""
+"""The widgets that show one lane of the comparison screen."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from playground.tui.widgets.spacetime import SpaceTime
 
 
 class LaneState(Lines, can_focus=False):
-    """Lines that are wrapped if there is room for all of them, else cut off where the lane ends."""
+    """A lane's lines, wrapped if they all fit and truncated otherwise."""
 
     def __init__(self, title: str) -> None:
         super().__init__(id="state", title=title)
@@ -28,7 +28,7 @@ class LaneState(Lines, can_focus=False):
         self._about = ""
 
     def say(self, title: str, draw_in: Callable[[int], list[Line]], about: str) -> None:
-        """`draw_in` makes the lines for a number of columns; `about` stands below them."""
+        """Set the content. `draw_in` renders the lines for a width; `about` appears below them."""
         self._title, self._draw_in, self._about = title, draw_in, about
         self.fit_in()
 
@@ -47,7 +47,7 @@ class LaneView(Container):
     """Nodes and verdicts above, the diagram below."""
 
     class Picked(Message):
-        """It was clicked; twice, if it is to be opened."""
+        """The lane was clicked. A double click opens it."""
 
         def __init__(self, lane: LaneView, twice: bool) -> None:
             super().__init__()
@@ -71,8 +71,7 @@ class LaneView(Container):
         return f"{'▶ ' if chosen else ''}{self.number} {visible(self.title)} · {protocol}"
 
     def sync(self, chosen: bool) -> None:
-        """Show the present; what has changed since the step `since` is marked.
-        `past` tells who was served earlier."""
+        """Show the current state, marking changes since step `self.since`."""
         state = self.session.state
         before = self.session.history.at(min(self.since, state.step))
         lines = cache(partial(lane_lines, self.session, before, self.past))

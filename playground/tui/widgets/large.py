@@ -1,7 +1,7 @@
-"""Large letters, drawn by quarter blocks: for whoever sits in the last row.
+"""Large letters drawn with quarter blocks, for reading from the back of a lecture hall.
 
-A terminal has one size of letters.  These take 3 or 4 of its lines, and 2 or 3 columns each, so
-that text can be read from afar while diagram and panes keep their room.
+A terminal has only one font size. These letters are 3 or 4 rows high and 2 or 3 columns wide, so
+the narration can be enlarged while the diagram and the panes keep their size.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from playground.tui.widgets.accents import ALIKE, Picture, made
 
 
 class Font(NamedTuple):
-    """The name of its file, and the dots of a letter's height and of a blank's width."""
+    """A bitmap font: its file name, its height in dots, and the width of a space in dots."""
 
     name: str
     height: int
@@ -25,7 +25,7 @@ class Font(NamedTuple):
 
     @property
     def rows(self) -> int:
-        """Of the terminal, for a line of letters."""
+        """The terminal rows that one line of letters takes."""
         return self.height // 2
 
 
@@ -33,23 +33,23 @@ LARGE, MEDIUM = Font("large", 8, 4), Font("medium", 6, 3)
 FONTS = LARGE, MEDIUM
 
 BETWEEN = 1
-"""Dots between two letters, and between two lines."""
+"""The gap in dots between two letters, and between two lines."""
 
 FIXED = "\u00a0"
-"""A blank at which no line ends."""
+"""A non-breaking space."""
 
 QUARTERS = " ▘▝▀▖▌▞▛▗▚▐▜▄▙▟█"
-"""By which dots are set: 1 upper left, 2 upper right, 4 lower left, 8 lower right."""
+"""The quarter blocks, indexed by bits: 1 upper left, 2 upper right, 4 lower left, 8 lower right."""
 
 Dots = list[list[str | None]]
-"""Rows of dots: the tag of what they belong to, None where nothing is."""
+"""Rows of dots. Each dot holds the tag of its letter, or None if it is not set."""
 
 Letter = tuple[str, str]
 
 
 @cache
 def pictures(font: Font = LARGE) -> dict[str, Picture]:
-    """The rows of dots of each character that has some of its own."""
+    """Load the bitmap of each character in a font."""
     source = Path(__file__).with_name(f"{font.name}.txt").read_text(encoding="utf-8")
     found = {}
     for block in source.strip().split("\n\n")[1:]:
@@ -62,7 +62,7 @@ def pictures(font: Font = LARGE) -> dict[str, Picture]:
 
 @cache
 def picture(char: str, font: Font = LARGE) -> Picture:
-    """The rows of dots of a character; () if it can't be drawn large."""
+    """Return the bitmap of a character, or () if it cannot be drawn large."""
     if font is MEDIUM:  # it has no room for accents
         return pictures(font).get(char.translate(ALIKE), ())
     return pictures().get(char) or made(char, pictures())
@@ -70,8 +70,10 @@ def picture(char: str, font: Font = LARGE) -> Picture:
 
 @lru_cache(maxsize=64)  # a lecture sets the same text at every frame of a step
 def large(cells: Line, columns: int, font: Font = LARGE) -> list[Line] | None:
-    """A paragraph in large letters, in lines that take at most so many columns; None if a character
-    has no picture, or a word is too long."""
+    """Draw a paragraph in large letters, wrapped to `columns`.
+
+    Return None if a character has no bitmap or a word is too long.
+    """
     words = list(_words(cells))
     if not all(picture(char, font) for word in words for char, _ in word):
         return None
@@ -93,12 +95,12 @@ def _words(cells: Line) -> Iterator[list[Letter]]:
 
 
 def _breadth(letters: Sequence[Letter], font: Font) -> int:
-    """In dots."""
+    """Return the width of the letters in dots."""
     return sum(len(picture(char, font)[0]) + BETWEEN for char, _ in letters)
 
 
 def _broken(words: list[list[Letter]], breadth: int, font: Font) -> list[list[Letter]] | None:
-    """Lines of letters and blanks; None if a word takes more than that."""
+    """Wrap words into lines of at most `breadth` dots; return None if a word is too long."""
     lines: list[list[Letter]] = []
     for word in words:
         if _breadth(word, font) > breadth:
@@ -131,7 +133,7 @@ def _set(dots: Dots, top: int, letters: list[Letter], font: Font) -> None:
 
 
 def _row(upper: list[str | None], lower: list[str | None]) -> Line:
-    """Two rows of dots as one of quarter blocks."""
+    """Convert two rows of dots into one row of quarter blocks."""
     cells: list[Letter] = []
     for x in range(0, len(upper), 2):
         four = (upper[x], upper[x + 1], lower[x], lower[x + 1])

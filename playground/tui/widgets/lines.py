@@ -1,9 +1,9 @@
-"""A widget that draws lines of cells, and redraws only those that changed.
+"""A widget that draws lines of cells and redraws only those that changed.
 
-Four things keep a step to one short frame (benchmarks/ measures it): nothing asks for layout,
-equal lines are equal Strip objects, only changed lines are refreshed, and which they are is found
-out once a step, however much was told.  So it has no border, padding or scrollbars of
-Textual's: it draws its own frame, with a title that may change at each step.
+Four things keep a step to one short frame (see benchmarks/): nothing triggers a layout, equal lines
+share a Strip, only changed lines are refreshed, and changes are detected once per step. The widget
+therefore uses none of Textual's borders, padding or scrollbars. It draws its own frame, whose title
+may change at each step.
 """
 
 from __future__ import annotations
@@ -41,19 +41,18 @@ if TYPE_CHECKING:
 CACHED = 4096
 
 FRAME = 4
-"""Columns that a frame takes, and the blanks within it."""
+"""The columns that a frame and its padding take."""
 
 TINTED = "on "
-"""Before a tag: the background has some of its colour."""
+"""A tag prefix that tints the background with the tag's colour."""
 
 LOOKS = {f"lines--{tag}" for tag in TAGS}
-"""Component classes of the app, as each widget would need a moment for those of its own."""
+"""The component classes. The app defines them, because defining them per widget is slow."""
 
 
 @dataclass(slots=True, eq=False)
 class _Row:
-    """A row of the widget; an edge has no frame at its sides.  `strip` is how it is drawn, once it
-    was."""
+    """A row of the widget. An `edge` has no frame at its sides; `strip` caches its rendering."""
 
     cells: Line
     cursor: bool = False
@@ -66,25 +65,25 @@ class _Row:
 
 
 def _columns(text: str) -> int:
-    """As Textual counts them."""
+    """Return the width of a text as Textual measures it."""
     return len(text) if text.isascii() else cell_len(text)
 
 
 class Lines(Scrolling):
-    """Draws `count()` lines, each `line(i)` when it is in sight; or those given to `show`."""
+    """Draws the lines given to `show`, or the visible ones of a subclass's `count` and `line`."""
 
     ALLOW_SELECT = False
     HEADED: ClassVar[bool] = False
-    """Is there a line above the others that does not scroll?"""
+    """Whether there is a header line that does not scroll."""
     PROSE: ClassVar[bool] = False
-    """Is it English, where an A may be an article?"""
+    """Whether the text is English, in which "A" may be an article."""
     RULED: ClassVar[bool] = True
-    """Has the frame lines?  Else it is room around the text."""
+    """Whether the frame has border lines; otherwise it is only padding."""
 
     def __init__(
         self, *, id: str | None = None, classes: str | None = None, title: str | None = None
     ) -> None:
-        """With a title it has a frame."""
+        """A widget with a `title` has a frame."""
         super().__init__(id=id, classes=classes)
         self.framed = title is not None
         self._title = title or ""
@@ -93,11 +92,11 @@ class Lines(Scrolling):
         self._strips: dict[object, Strip] = {}
         self._looks: dict[tuple[str, bool], Style] = {}
         self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
-        self._known: dict[int, Line] = {}  # lines that were asked for since the last change
-        self._wanted: list[_Row] = []  # as they should be on the screen, unless that is stale
-        self._seen: object = ()  # from where: if that changes, all of them do
+        self._known: dict[int, Line] = {}  # lines computed since the last change
+        self._wanted: list[_Row] = []  # the rows to show, unless stale
+        self._seen: object = ()  # the viewport; a change invalidates all rows
         self._room = Size()
-        self._drawn: tuple[object, list[_Row]] = ((), [])  # the view and the rows that are there
+        self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
         self._stale = True
         self.hidden = True
 
@@ -110,7 +109,7 @@ class Lines(Scrolling):
         return self._lines[index]
 
     def word_under(self, mouse: events.MouseEvent) -> str:
-        """ "" on the frame, and between words."""
+        """Return the word under the mouse, or "" on the frame or between words."""
         x, y = mouse.offset - self.corner
         told = self._line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
         return word_at(told, x + self.scroll_offset.x)
@@ -119,37 +118,37 @@ class Lines(Scrolling):
         self.app.call_later(self.app.run_action, f"explain({term!r})")
 
     def head(self) -> Line:
-        """A line above the others that does not scroll, if HEADED."""
+        """Return the header line, if HEADED."""
         return ()
 
     def measure(self) -> int:
-        """Columns of the widest line that scrolling may reach."""
+        """Return the width of the widest line that scrolling can reach."""
         return self.columns
 
     def show(self, lines: Sequence[Line]) -> None:
-        """Draw these from now on."""
+        """Replace the lines."""
         self._lines = lines
         self.sync()
 
     def entitle(self, title: str, remark: str = "") -> None:
-        """What stands in the upper edge of the frame, and in the lower one."""
+        """Set the texts in the upper and the lower edge of the frame."""
         if (title, remark) != (self._title, self._remark):
             self._title, self._remark = title, remark
             self.changed()
 
     @property
     def columns(self) -> int:
-        """What a line may take."""
+        """The width available to a line."""
         return max(self.outer_size.width - (FRAME if self.framed else 0), 0)
 
     @property
     def rows(self) -> int:
-        """How many lines are in sight."""
+        """The number of visible lines."""
         return max(self.outer_size.height - self._above - (1 if self.framed else 0), 0)
 
     @property
     def still(self) -> int:
-        """Columns on the left that do not scroll sideways."""
+        """The number of columns on the left that do not scroll horizontally."""
         return 0
 
     @property
@@ -168,7 +167,7 @@ class Lines(Scrolling):
         self.changed()
 
     def sync(self) -> None:
-        """Call this after the lines have changed: those in sight that did are drawn anew."""
+        """Redraw the visible lines that differ. Call this after the lines have changed."""
         self._known.clear()
         if self.hidden:
             return
@@ -183,13 +182,13 @@ class Lines(Scrolling):
         self.changed()
 
     def changed(self) -> None:
-        """Some of the rows may differ from what is on the screen."""
+        """Mark the rows as stale."""
         self._stale = True
         if not self.hidden:  # else a refresh would make the compositor look for it
             self.check_idle()
 
     def on_idle(self) -> None:
-        """All has been told: redraw what differs."""
+        """Refresh the rows that differ, once all pending updates have been applied."""
         if self.hidden:
             return
         rows, (drawn, old) = self._now(), self._drawn
@@ -202,7 +201,7 @@ class Lines(Scrolling):
                 self.refresh(*(Region(0, y, self.outer_size.width, 1) for y in differ))
 
     def _now(self) -> list[_Row]:
-        """Every row as it should be; those that did not change are the same objects as before."""
+        """Return the rows to show. Unchanged rows keep their identity."""
         if not self._stale and self._room == self.outer_size:
             return self._wanted
         self._room, self._stale = self.outer_size, False
@@ -233,7 +232,7 @@ class Lines(Scrolling):
         return known
 
     def edge(self, upper: bool) -> Line:
-        """A side of the frame."""
+        """Return the upper or the lower edge of the frame."""
         room = self.columns
         text = self._title if upper else self._remark
         tag = "focus" if self.has_focus else "frame"
@@ -256,8 +255,9 @@ class Lines(Scrolling):
     def _size_updated(
         self, size: Size, virtual_size: Size, container_size: Size, layout: bool = True
     ) -> bool:
-        """Textual sends no event to one that is to be seen again, or has another size, if it has
-        looked up a place meanwhile.  This it calls at each layout."""
+        """Detect a resize or reappearance. Textual calls this at every layout, but may omit the
+        corresponding events if it has looked up a widget's position in between.
+        """
         before = self.outer_size
         updated = super()._size_updated(size, virtual_size, container_size, layout)
         if self.is_mounted and (self.hidden or self.outer_size != before):
@@ -277,7 +277,7 @@ class Lines(Scrolling):
         self.hidden = not all(node.display and node.visible for node in over)
 
     def fit_in(self) -> None:
-        """Its size has changed, or it is to be seen again."""
+        """Adapt to a new size, or to becoming visible again."""
         self.sync()
         self._reveal_cursor()
 
@@ -304,7 +304,7 @@ class Lines(Scrolling):
         return self.render_lines(Region(0, y, self.outer_size.width, 1))[0]
 
     def render_lines(self, crop: Region) -> list[Strip]:
-        """Overridden, since Textual's own cache makes new Strips of equal lines."""
+        """Render the rows directly, since Textual's cache creates new Strips for equal lines."""
         rows = self._now()
         rows = [*rows, *[_Row(())] * (crop.bottom - len(rows))]  # it may be about to shrink
         strips = [rows[y].strip or self._strip(rows[y]) for y in crop.line_range]
@@ -350,7 +350,7 @@ class Lines(Scrolling):
         return Strip([Segment(f"{sign} ", side), *inner, Segment(f" {right}", side)], room + FRAME)
 
     def _look(self, tag: str, cursor: bool) -> Style:
-        """How a tag looks on this terminal, on the line with the cursor or on another one."""
+        """Return the style of a tag on this terminal, on or off the cursor line."""
         if tag.startswith(LINK):
             return self._look(tag.removeprefix(LINK), cursor) + Style(underline=True)
         look = self._looks.get((tag, cursor))
@@ -380,7 +380,7 @@ class Lines(Scrolling):
 
 
 class CursorLines(Lines):
-    """One of them is highlighted.  Only these have a style for that, as it takes time to apply."""
+    """Lines with a cursor. Only this class has the cursor style, which is slow to apply."""
 
     CURSOR: ClassVar[bool] = True
     COMPONENT_CLASSES: ClassVar[set[str]] = {"lines--cursor"}

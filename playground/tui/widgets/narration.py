@@ -1,4 +1,4 @@
-"""What the lecture says and where it is, in letters as large as there is room for."""
+"""A lecture's narration and heading. The narration uses the largest letters that fit."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration_layout import NarrationText, arranged
 
 LARGE = (100, 30)
-"""The smallest screen with large letters: on a smaller one those of the terminal are large."""
+"""The smallest screen that gets large letters; a smaller one already implies a large font."""
 
 
 class Narration(Lines, can_focus=False):
@@ -26,9 +26,10 @@ class Narration(Lines, can_focus=False):
         self._choices: Sequence[tuple[range, range]] = ()
 
     def tell(self, told: NarrationText, size: tuple[int, int], most: int, enlarge: bool) -> int:
-        """Show this on a screen of this size in at most so many rows, if it can be that small; says
-        how many rows it takes."""
-        if hues := self.hues:  # large letters are blocks, in which no value can be found
+        """Show the text on a screen of this size, within `most` rows if possible. Return its
+        height.
+        """
+        if hues := self.hues:  # colour values before they become blocks
             painted = [hues.paint(each, prose=True) for each in told.paragraphs]
             told = told._replace(paragraphs=painted)
         self._told = told
@@ -45,24 +46,24 @@ class Narration(Lines, can_focus=False):
         self.show([elide_line(each, columns) for each in bold])
 
     def choice_at(self, x: int, y: int) -> int:
-        """The number of the choice that is drawn there, counted from 1; 0 for none."""
+        """Return the number of the choice at a position, counted from 1, or 0 for none."""
         row = y + self.scroll_offset.y
         places = self.places()
         return next((n for rows, columns, n in places if row in rows and x in columns), 0)
 
     def places(self) -> Iterator[tuple[range, range, int]]:
-        """(rows, columns, number) of each choice."""
+        """Yield the rows, columns and number of each choice."""
         return ((*place, number) for number, place in enumerate(self._choices, start=1))
 
     @property
     def text(self) -> str:
-        """What is told, to be read elsewhere."""
+        """The narration as plain text."""
         told = (*self._told.paragraphs, self._told.asked, *self._told.choices)
         return "\n".join(plain(each) for each in told if each)
 
 
 class Heading(Title):
-    """The title and how far the script is: small, as the room is for what is told."""
+    """The title and the position in the script, kept small to leave space for the narration."""
 
     def announce(self, title: str, place: str, remark: str = "") -> None:
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))

@@ -1,4 +1,4 @@
-"""How a lecture's narration is set: as much of it in large letters as there is room for."""
+"""Typesets a lecture's narration, with as much of it in large letters as fits."""
 
 from __future__ import annotations
 
@@ -12,25 +12,25 @@ from playground.text.styled_text import Line, between, length, line, plain, wrap
 from playground.tui.widgets.large import FIXED, FONTS, MEDIUM, Font, large
 
 MEASURE, WIDE_MEASURE = 68, 92
-"""Columns of a line that is good to read, and of one that has to leave rows to large letters."""
+"""A comfortable line width, and a wider one that saves rows for large letters."""
 
 HEADLINE = 3
-"""Words that the beginning of a paragraph needs to be worth large letters."""
+"""The minimum number of words for setting the start of a paragraph in large letters."""
 
 APART = f"{FIXED * 3} "
-"""Between choices that stand side by side."""
+"""The gap between choices on one line."""
 
 BLOCK, LONGEST = "▇", 6
-"""What a bar is made of, and how much of it one has at most, however many have voted."""
+"""The character of a vote bar, and the bar's maximum length."""
 
 
 def bar(votes: int, most: int) -> str:
-    """A block for each vote, or for several if there are many; `most` is the longest bar's."""
+    """Return a bar with one block per vote, scaled down if the highest count, `most`, is large."""
     return BLOCK * (votes if most <= LONGEST else max(round(votes * LONGEST / most), 1))
 
 
 class NarrationText(NamedTuple):
-    """`asked` is the question; its choices are on lines of their own."""
+    """A step's paragraphs, its question (`asked`) and the question's choices."""
 
     paragraphs: Sequence[Line]
     asked: Line = ()
@@ -48,7 +48,7 @@ BLANK = Block([()])
 
 
 def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
-    """The largest setting that takes at most so many rows, or else the terminal's own letters."""
+    """Return the largest layout within `most` rows, or else one in normal letters."""
     setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
     settings = setter.questions(told) if told.choices else setter.statements(told.paragraphs)
     tight = None  # without blank lines: the last resort before plain letters
@@ -80,7 +80,7 @@ class _Setter(NamedTuple):
     measure: int
 
     def statements(self, said: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
-        """All of it large, the first paragraph, or as many of its sentences as fit."""
+        """Yield layouts that enlarge everything, the first paragraph, or its first sentences."""
         for font in FONTS:
             yield [self.large(each, font) for each in said]
         others = [*map(self.small, said[1:])]
@@ -90,7 +90,7 @@ class _Setter(NamedTuple):
             yield [self.large(head, MEDIUM), self.small(tail), *others]
 
     def questions(self, told: NarrationText) -> Iterator[Sequence[Block | None]]:
-        """The question and its choices come first, as the audience has to vote on them."""
+        """Yield layouts that enlarge the question and choices first, since they are voted on."""
         said = [*map(self.small, told.paragraphs)]
         for font in FONTS:
             asked = [self.large(told.asked, font), self.choices(told.choices, font)]
@@ -100,7 +100,7 @@ class _Setter(NamedTuple):
             yield [*said, self.large(told.asked, font), self.listed(told.choices)]
 
     def choices(self, choices: Sequence[Line], font: Font) -> Block | None:
-        """Side by side, if need be without the bars of their votes; else one above the other."""
+        """Set the choices side by side, without their vote bars if necessary, or else stacked."""
         bare = [tuple(cell for cell in each if BLOCK not in cell[0]) for each in choices]
         for row, letters in product((choices, bare), (font, MEDIUM)):
             begun = [self.large(_beside(row[: n + 1]), letters) for n in range(len(row))]
@@ -123,7 +123,7 @@ class _Setter(NamedTuple):
         return None if lines is None else self._indented(lines)
 
     def small(self, paragraph: Line, indent: int = 0) -> Block:
-        """In the terminal's own letters, but bold."""
+        """Set a paragraph in normal letters, but bold."""
         brighter = {"": "strong", "strong": "now", "code": "kind"}
         bold = tuple((text, brighter.get(tag, tag)) for text, tag in paragraph)
         indent = indent or 2 * plain(paragraph).startswith(BULLET)
@@ -134,7 +134,7 @@ class _Setter(NamedTuple):
 
 
 def _headlines(paragraph: Line) -> Iterator[tuple[Line, Line]]:
-    """The paragraph cut in two after a sentence, or else a colon; the longest beginning first."""
+    """Yield splits of a paragraph after a sentence, then after a colon, longest head first."""
     text = plain(paragraph)
     for mark in (r'[.!?]"?(?=\s)', r"[:;](?=\s)"):
         for end in reversed([found.end() for found in re.finditer(mark, text)]):
@@ -147,7 +147,7 @@ def _beside(choices: Sequence[Line]) -> Line:
 
 
 def _spaced(blocks: Sequence[Block]) -> Block:
-    """With a blank line around them and between."""
+    """Stack the blocks with blank lines around and between them."""
     return _stacked([BLANK, *(each for block in blocks for each in (block, BLANK))])
 
 

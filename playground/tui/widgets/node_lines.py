@@ -11,10 +11,10 @@ from playground.tui.widgets.fields import full_lines, headline_lines, headlines_
 from playground.views.view import NodeView
 
 STATUS = 20
-"""Columns for the status of a node that has a single line."""
+"""The width of the status when a node has a single line."""
 
 CALM = {"now": "strong", "old": "dim"}
-"""What an earlier step of the same command changed is marked, but less than what the last did."""
+"""Weaker tags for changes made by the earlier steps of a command."""
 
 
 def pane_lines(
@@ -25,7 +25,7 @@ def pane_lines(
     selected: bool = False,
     whole: bool = False,
 ) -> list[Line]:
-    """A framed pane of exactly this size: the headline rows, or with `whole` every field."""
+    """Draw a framed pane of exactly this size: the headline rows, or with `whole` every field."""
     if columns < 6 or rows < 1:
         return []
     if rows == 1:
@@ -44,12 +44,12 @@ def pane_lines(
 
 
 def pane_height(view: NodeView) -> int:
-    """Lines for the frame, every headline row and, if the node can have any, its timers."""
+    """Return the rows for the frame, the headlines and, if the node can have any, its timers."""
     return 2 + max(len(view.rows) + view.has_timers, 1)
 
 
 def _single_line(view: NodeView, columns: int, selected: bool) -> Line:
-    """ " p2 proposer  ▸value B  n (1,p2)   ◷ Retry" """
+    """Draw a node on one line: " p2 proposer  ▸value B  n (1,p2)   ◷ Retry"."""
     name = (f"{'▶' if selected else ' '}{view.pid}", "now" if view.moved else "name")
     head = line(name, _status(view, min(STATUS, columns // 3)), *_state(view, columns), " ")
     head += line((f"{view.cut} " if view.cut else "", "bad"))
@@ -65,7 +65,7 @@ def _calm(cells: Line) -> Line:
 
 
 def _state(view: NodeView, columns: int) -> Line:
-    """What is wrong with the node, if anything."""
+    """Return the node's fault marker: down, corrupt, or about to crash."""
     if not view.up:
         return line((" ✖ DOWN", "bad"))
     if view.corrupt:
@@ -77,7 +77,7 @@ def _state(view: NodeView, columns: int) -> Line:
 
 
 def _status(view: NodeView, columns: int) -> Cell:
-    """The status or else the role, after a space; parts that do not fit are dropped."""
+    """Return the status, or else the role, after a space. Parts that do not fit are dropped."""
     role, _, bug = view.role.partition(", ")
     parts = (view.status or role).split(SEPARATOR)
     if bug or (view.corrupt and role not in map(str.lower, parts)):
@@ -132,7 +132,7 @@ def _outcome(outcome: str, columns: int) -> str:
 
 
 def _body(view: NodeView, columns: int, rows: int, whole: bool) -> tuple[list[Line], int]:
-    """Exactly `rows` lines, and the number of rows that did not fit."""
+    """Return exactly `rows` lines, and the number of rows that did not fit."""
     # Timers get a line of their own if it is spare, or if rows are hidden anyway.
     spare = rows > len(view.rows) or 3 < rows < len(view.rows)
     own = bool(view.clock or view.timers or view.queued) and spare
@@ -152,7 +152,7 @@ def _body(view: NodeView, columns: int, rows: int, whole: bool) -> tuple[list[Li
 
 
 def _every_field(view: NodeView, columns: int, rows: int) -> tuple[list[Line], int]:
-    """Variables, then constants.  A long value leaves one line for each variable after it."""
+    """List variables, then constants. A long value leaves one line for each later variable."""
     variables = full_lines(view.fields, columns, view.up)
     body: list[Line] = []
     for index, lines in enumerate(variables, start=1):
@@ -165,7 +165,7 @@ def _every_field(view: NodeView, columns: int, rows: int) -> tuple[list[Line], i
 
 
 def _beside(cells: Line, timers: Line, columns: int) -> Line:
-    """The timers at the end of the only line, or at least a sign that there are some."""
+    """Append the timers to a line, or only the timer symbol if they do not fit."""
     for told in (timers, (("◷", "warn"),)):
         if length(cells) + 1 + length(told) <= columns:
             return line(*cells, " " * (columns - length(cells) - length(told)), *told)
@@ -173,8 +173,10 @@ def _beside(cells: Line, timers: Line, columns: int) -> Line:
 
 
 def _timer_lines(view: NodeView, columns: int, most: int) -> list[Line]:
-    """Clock and timers in at most so many lines; where one is not enough for all, the clock is the
-    first to give way: the title tells the time, too."""
+    """Return the clock and timers in at most `most` lines.
+
+    If a single line is too short, the clock is dropped first, since the title also shows the time.
+    """
     parts = _timers(view, bars=True)
     if any(length(part) > columns for part in parts):
         parts = _timers(view, bars=False)
@@ -184,7 +186,7 @@ def _timer_lines(view: NodeView, columns: int, most: int) -> list[Line]:
 
 
 def _timers(view: NodeView, bars: bool) -> list[Line]:
-    """The clock, each timer, and the queued inputs."""
+    """Return the clock, each timer, and the queued inputs."""
     found: list[Line] = [line((view.clock, "dim"))] if view.clock else []
     for timer in view.timers:
         sign, tag = ("now", "now") if timer.new else ("warn", "")
@@ -196,8 +198,7 @@ def _timers(view: NodeView, bars: bool) -> list[Line]:
 
 
 def _packed(parts: Sequence[Line], columns: int, most: int) -> list[Line]:
-    """Side by side as far as they go, in at most so many lines; the last says how many more there
-    are."""
+    """Pack the parts into at most `most` lines, ending with a count of the omitted ones."""
     lines: list[list[Line]] = []
     for index, part in enumerate(parts):
         if lines and length(_joined((*lines[-1], part))) <= columns:
@@ -211,7 +212,7 @@ def _packed(parts: Sequence[Line], columns: int, most: int) -> list[Line]:
 
 
 def _and_more(parts: list[Line], missing: int, columns: int) -> list[Line]:
-    """As many of them as leave room to say how many are missing; at least the first."""
+    """Keep as many parts as fit with a count of the omitted ones, and at least the first."""
     for kept in range(len(parts), 0, -1):
         told = [*parts[:kept], line((f"+{missing + len(parts) - kept}", "dim"))]
         if length(_joined(told)) <= columns:

@@ -1,4 +1,4 @@
-"""A pane for each node: what it remembers, what the last step changed, what it decided."""
+"""A pane for each node, with its state, its latest changes and its decision."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ MIN_ROWS, USEFUL_ROWS, MAX_ROWS = 3, 5, 8
 """Heights of a framed pane.  Below USEFUL_ROWS a single line for each node says more."""
 
 _PLAIN = re.compile(r"[\w-]+", re.ASCII)
-"""Names that an id may have in it."""
+"""The node names that are valid in a widget id."""
 
 
 class NodePane(Lines, can_focus=False):
@@ -40,7 +40,7 @@ class NodePane(Lines, can_focus=False):
         self.since: int | None = None
         self.alone = False
         self.wanted_rows = min(pane_height(view), MAX_ROWS)
-        """Fixed at the start, so that nothing below the pane moves."""
+        """The pane's preferred height, fixed at the start so that nothing below it moves."""
 
     def show_node(self, view: NodeView, since: int | None, selected: bool) -> None:
         if (view, since, selected) != (self.view, self.since, self.selected):
@@ -64,19 +64,19 @@ class Nodes(Ground, can_focus=True):
         Binding("right", "select(1)", "next node", show=False),
         Binding("up", "row(-1)", "node above", show=False),
         Binding("down", "row(1)", "node below", show=False),
-        Binding("enter", "inspect", "everything about the node", show=False),
+        Binding("enter", "inspect", "show the node's details", show=False),
     ]
     selected: reactive[int] = reactive(0, repaint=False)
 
     class Inspect(Message):
-        """Everything about this node is wanted."""
+        """Requests the page with a node's details."""
 
         def __init__(self, pid: Pid) -> None:
             super().__init__()
             self.pid = pid
 
     class Offer(Message):
-        """What can be done to the selected node is asked for."""
+        """Requests the context menu of the selected node."""
 
     def __init__(self, views: Sequence[NodeView]) -> None:
         super().__init__(id="nodes")
@@ -84,7 +84,7 @@ class Nodes(Ground, can_focus=True):
         self._clients = _clients(self.panes)
         self._rows: list[list[NodePane]] = []
         self.alone = False
-        """Is the selected one all that is shown?"""
+        """Whether only the selected node is shown."""
 
     def compose(self) -> ComposeResult:
         yield from self.panes
@@ -99,7 +99,7 @@ class Nodes(Ground, can_focus=True):
             chosen = self.has_focus and index == self.selected
             pane.show_node(view, since.get(view.pid), chosen)
         moved = [pane for pane in self.panes if pane.view.moved]
-        if self.max_scroll_y and moved:  # there are more than can be seen at once
+        if self.max_scroll_y and moved:  # not all panes are visible
             moved[0].scroll_visible(animate=False)
 
     def fit(self, columns: int, most: int, stretch: bool = False) -> int:
@@ -127,7 +127,7 @@ class Nodes(Ground, can_focus=True):
         return sum(self._framed(columns)[1])
 
     def _place(self, rows: list[list[NodePane]]) -> None:
-        """Each row fills the width if clients have one of their own."""
+        """Place the panes in the grid. If clients have their own row, every row fills the width."""
         if rows == self._rows:
             return
         self._rows = rows
@@ -139,7 +139,7 @@ class Nodes(Ground, can_focus=True):
                 pane.styles.column_span = across // len(row) if apart else 1
 
     def _show_selected(self) -> None:
-        """All panes, or this one alone."""
+        """Show all panes, or only the selected one if it is maximised."""
         for index, pane in enumerate(self.panes):
             pane.alone = self.alone
             pane.display = not self.alone or index == self.selected
@@ -157,7 +157,9 @@ class Nodes(Ground, can_focus=True):
         return rows, [1] * len(rows)
 
     def _framed(self, columns: int) -> tuple[list[list[NodePane]], list[int]]:
-        """Clients get rows of their own if that takes no more rows."""
+        """Return rows of framed panes and their heights. Clients get their own rows if that adds
+        none.
+        """
         across = columns // PANE_COLUMNS
         kinds = [[*alike] for _, alike in groupby(self.panes, key=self._clients.__contains__)]
         apart = [row for kind in kinds for row in _evenly(kind, across)]
@@ -182,7 +184,7 @@ class Nodes(Ground, can_focus=True):
         self.selected = (self.selected + by) % len(self.panes)
 
     def action_row(self, by: int) -> None:
-        """To the node above or below; where there is none, to the one before or after."""
+        """Select the node above or below or, if there is none, the previous or next one."""
         pane = self.panes[self.selected]
         for here, there in pairwise(self._rows[::by]):
             if pane in here:
@@ -194,7 +196,7 @@ class Nodes(Ground, can_focus=True):
         self.post_message(self.Inspect(self.pid))
 
     def on_click(self, event: events.Click) -> None:
-        """Anywhere in a pane, also where it has no line."""
+        """Select the clicked pane, even if the click is below its last line."""
         clicked = [i for i, pane in enumerate(self.panes) if pane is event.widget]
         if not clicked:
             return
@@ -208,14 +210,14 @@ class Nodes(Ground, can_focus=True):
 
 
 def _clients(panes: Sequence[NodePane]) -> set[NodePane]:
-    """Those whose role is called so, unless they do most of the work, as those of a register do."""
+    """Return the panes of clients, except clients that do most of the work, as in a register."""
     clients = {pane for pane in panes if pane.view.role.partition(",")[0] == "client"}
     most = max((len(pane.view.rows) for pane in panes if pane not in clients), default=0)
     return {pane for pane in clients if len(pane.view.rows) < 2 * most}
 
 
 def _evenly(panes: list[NodePane], most: int) -> list[list[NodePane]]:
-    """In as few rows of at most so many as can be."""
+    """Distribute the panes evenly over the fewest rows of at most `most` panes."""
     rows = -(-len(panes) // max(most, 1))
     across = -(-len(panes) // rows)
     return [panes[i : i + across] for i in range(0, len(panes), across)]

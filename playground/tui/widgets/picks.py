@@ -1,4 +1,4 @@
-"""Choices side by side on one line or more: one of them, or several."""
+"""Single-choice and multiple-choice inputs, with the choices side by side."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from playground.views.hues import Hues
 
 
 class Picks(Widget, can_focus=True):
-    """left and right move; with several, space takes one in or out, and * all; a letter jumps."""
+    """A row of choices. Arrows move and a letter jumps; if `many`, space toggles one and * all."""
 
     COMPONENT_CLASSES: ClassVar[set[str]] = {"picks--chosen", "picks--here", "picks--aside"}
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -71,7 +71,7 @@ class Picks(Widget, can_focus=True):
         self._take(self.here)
 
     def action_take_all(self) -> None:
-        """All of them, or none if all are chosen already."""
+        """Select all choices, or none if all are already selected."""
         if self.many:
             self._choose([] if self.chosen == self.choices else [*self.choices])
 
@@ -120,7 +120,7 @@ class Picks(Widget, can_focus=True):
         self.refresh()
 
     def _option(self, index: int) -> str:
-        """The sign says what the colour says: chosen or not, and where the keys are."""
+        """Return a choice with a symbol that shows without colour whether it is selected."""
         choice = self.choices[index]
         sign = ("[x]" if self.many else "(•)") if choice in self.chosen else "[ ]"
         if not self.many and choice not in self.chosen:
@@ -135,7 +135,7 @@ class Picks(Widget, can_focus=True):
         return Style.null()
 
     def _places(self, columns: int) -> Iterator[tuple[int, int, int]]:
-        """(index, x, y) of each choice."""
+        """Yield the index, x and y of each choice."""
         x = y = 0
         for index in range(len(self.choices)):
             size = width(self._option(index))
@@ -146,7 +146,7 @@ class Picks(Widget, can_focus=True):
 
 
 class Dial(Picks):
-    """One choice in front, in a column of its own, and then those that left and right turn to."""
+    """A rotating choice: the selected one comes first, in its own column, before the others."""
 
     COMPONENT_CLASSES: ClassVar[set[str]] = {f"lines--{hue}" for hue in HUES}
 
@@ -168,7 +168,7 @@ class Dial(Picks):
         return super()._look(index) + self.get_component_rich_style(*own[:1], partial=True)
 
     def _places(self, columns: int) -> Iterator[tuple[int, int, int]]:
-        """On one line, as far as that goes."""
+        """Yield the positions of as many choices as fit on one line."""
         x = 0
         for index in (*range(self.here, len(self.choices)), *range(self.here)):
             size = width(self._option(index))

@@ -1,4 +1,4 @@
-"""What a lecture would draw of the protocol, such as ballots against acceptors."""
+"""The pane with a protocol's pictures, such as a table of ballots against acceptors."""
 
 from __future__ import annotations
 
@@ -13,8 +13,10 @@ from playground.views.pictures import drawings, fitted, is_cut, stacked, unfolde
 
 
 class PicturePane(Lines):
-    """The pictures of the present moment; what has just changed is marked.  Where they are too
-    long it shows the rows that matter most, and all of them while it has the keys."""
+    """Shows the current pictures with their changes marked.
+
+    If they are too tall, it shows only the most important rows, unless it has focus.
+    """
 
     RULED: ClassVar[bool] = False
 
@@ -26,7 +28,7 @@ class PicturePane(Lines):
         self.whole: list[Line] = []
 
     def draw(self, before: State, state: State) -> None:
-        """Call this after the session has moved, with the state to be seen."""
+        """Show the pictures of `state`, marking changes since `before`."""
         self._moments = before, state
         self.fit_in()
 

@@ -1,4 +1,4 @@
-"""Pictures for the last row of a hall: each cell is a coloured tile, as large as room allows."""
+"""Enlarges pictures for a lecture hall, drawing each cell as a coloured tile."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from playground.views.hues import Hues
 from playground.views.pictures import NEW, Drawings, figure, fitted, note_lines
 
 WIDEST = 24
-"""Columns that a tile grows to, if its text needs fewer."""
+"""The width to which a tile with short text may grow."""
 
 
 def poster(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
-    """The pictures in the middle of so many columns, in at most so many rows."""
+    """Draw the pictures centred in `columns`, within `rows`."""
     notes = [note_lines(now, columns) for now, _ in pictures]
     room = rows - sum(map(len, notes)) - len(pictures) + 1
     needed = sum(len(figure(*both, columns)) for both in pictures)
@@ -39,7 +39,7 @@ def _abridged(pictures: Drawings, columns: int, rows: int) -> list[Line]:
 
 
 def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues) -> list[Line]:
-    """One picture, with `height` lines for each of its own."""
+    """Draw one picture with each of its lines `height` rows tall."""
     lines = figure(now, then, columns)
     if isinstance(now, Network):
         return figure(now, then, columns, height * len(lines), large=True)
@@ -54,7 +54,7 @@ def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues
 
 
 def _table(grid: list[list[Cell]], columns: int, height: int, hues: Hues) -> list[Line]:
-    """In large letters if the rows are high enough; nothing if that is too wide."""
+    """Draw a table as tiles, in large letters if its rows are tall enough; [] if it is too wide."""
     texts = [[_written(cell, height > LARGE.rows) for cell in row] for row in grid]
     needed = [max(map(_breadth, column)) + 1 for column in zip(*texts, strict=True)]
     spare = (columns - sum(needed)) // len(needed) - 1
@@ -74,7 +74,7 @@ def _apart(cells: Line) -> Line:
 
 
 def _bars(lane: Line, height: int, hues: Hues) -> list[Line]:
-    """A lane of a timeline, with thick bars."""
+    """Draw a lane of a timeline with thick bars."""
     tiles = [
         _tile([(cell,)], _colour(cell, hues, cell[0].startswith("├")), length((cell,)), height)
         for cell in lane
@@ -87,7 +87,7 @@ def _written(cell: Cell, enlarge: bool) -> list[Line]:
 
 
 def _colour(cell: Cell, hues: Hues, tinted: bool) -> str:
-    """That of the value in it, unless it is marked as wrong or as unsure."""
+    """Return the colour of a cell's value, unless the cell is marked as bad or uncertain."""
     text, tag = cell
     values = {hue for _, hue in hues.paint((cell,)) if hue in HUES}
     colour = values.pop() if len(values) == 1 else tag or "strong"
@@ -97,7 +97,7 @@ def _colour(cell: Cell, hues: Hues, tinted: bool) -> str:
 
 
 def _tile(text: Sequence[Line], tag: str, columns: int, height: int) -> list[Cell]:
-    """A cell for each of its lines; the last one parts it from the tile below."""
+    """Return a cell for each row of a tile. The last row separates it from the tile below."""
     inner = max(height - 1, 1)
     left, above = (columns - _breadth(text)) // 2, (inner - len(text)) // 2
     rows = [*[()] * above, *text, *[()] * (inner - above - len(text))]

@@ -1,4 +1,4 @@
-"""Text that is wrapped to the width that there is, and the log."""
+"""Panes of wrapped text, including the narration and the log."""
 
 from __future__ import annotations
 
@@ -13,15 +13,16 @@ from playground.text.terms import linked, links, term_of
 from playground.tui.widgets.lines import Lines
 
 KEPT = 5_000
-"""How many lines a log keeps."""
+"""The maximum number of lines in the log."""
 
 HANGING = 2
-"""Columns."""
+"""The extra indent of an indented paragraph's continuation lines."""
 
 
 class Prose(Lines):
-    """Paragraphs; the lines after the first of each are indented by `indent`, and those of one that
-    is indented itself by `HANGING` more than it is."""
+    """Wrapped paragraphs. Continuation lines are indented by `indent` or, in an indented paragraph,
+    by `HANGING` more than its first line.
+    """
 
     def __init__(self, *, id: str, indent: int = 0, title: str | None = None) -> None:
         super().__init__(id=id, title=title)
@@ -30,7 +31,7 @@ class Prose(Lines):
         self._about = ""
 
     def say(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
-        """Show these, from their beginning unless `top` is False; `about` stands below them."""
+        """Show paragraphs, scrolling to the top unless `top` is False. `about` appears below."""
         if top:
             self.jump(0)
         self._about = about
@@ -43,12 +44,12 @@ class Prose(Lines):
 
     @property
     def more(self) -> str:
-        """What they are about, and a remark that there is more than can be seen."""
+        """The remark in the lower edge, with a hint if the text overflows."""
         more = "↓ more" if self.count() > self.rows else ""
         return " · ".join(filter(None, (self._about, more)))
 
     def takes(self, paragraphs: Sequence[Line], columns: int) -> int:
-        """How many lines these would be in so many columns."""
+        """Return the number of lines that the paragraphs take at a given width."""
         return len(self._broken(paragraphs, columns))
 
     def _wrap(self) -> None:
@@ -119,7 +120,7 @@ class StoryPane(Prose):
 
 
 class Log(Prose):
-    """What was commanded, newest last.  Only what is added is wrapped, as a log can be long."""
+    """The command log, newest last. Only new lines are wrapped, as the log can be long."""
 
     def __init__(self) -> None:
         super().__init__(id="log", indent=4, title="log")

@@ -1,4 +1,4 @@
-"""The messages in flight: what can happen next, and what can't, and why."""
+"""The queue of messages in flight, with the reason why any of them cannot be delivered."""
 
 from __future__ import annotations
 
@@ -24,15 +24,17 @@ from playground.views.view import QueueRow, addressed, in_brief, queue_row, say
 HEAD = ("id", "src > dst", "message", "age")
 
 AGE = 5
-"""Columns of an age."""
+"""The width of the age column."""
 
 FEW = 500
-"""So many keys are as soon sorted as looked through."""
+"""The queue length up to which sorting is as fast as an incremental update."""
 
 
 class Queue(CursorLines):
-    """Oldest first, but last those that wait for a recovery or at a cut.  One is highlighted: what
-    the keys for messages act on."""
+    """Lists messages oldest first, with those blocked by a crash or a partition at the end.
+
+    Message actions apply to the highlighted one.
+    """
 
     HEADED: ClassVar[bool] = True
 
@@ -50,8 +52,11 @@ class Queue(CursorLines):
         self._link = max(2 * pids + 3, len(HEAD[1]))
 
     def show_state(self, state: State) -> None:
-        """The highlight stays with its message; if that is gone, with its place.  Where all had to
-        wait, it goes to the first that can arrive."""
+        """Show a new state, keeping the highlight on its message or, if that is gone, at its
+        position.
+
+        If all messages were blocked, the highlight moves to the first deliverable one.
+        """
         here = self.key
         if here is not None and not self.cursor and _waits(self.state, here):
             here = None
@@ -63,7 +68,7 @@ class Queue(CursorLines):
         self._stay_at(here)
 
     def _stay_at(self, here: int | None) -> None:
-        """At the message with this key, if it is still shown; else at its place."""
+        """Highlight the message with this key if it is still shown, or else its former position."""
         if here is not None and here in self.state.flights:
             later = (index for index, key in enumerate(self.keys) if key > here)
             shown = here in self.keys
@@ -71,10 +76,10 @@ class Queue(CursorLines):
         self.sync()
         self.reveal(self.cursor)
 
-    # ---- which of them are shown, and which are marked
+    # ---- filtering and marking
 
     def sift(self, words: str | None = None, fold: bool | None = None) -> None:
-        """Show only what all words fit; folded, of each kind only the oldest."""
+        """Show only messages matching all `words`; with `fold`, only the oldest of each kind."""
         here = self.key
         if words is not None:
             self._filter.want(words)
@@ -96,14 +101,14 @@ class Queue(CursorLines):
         return keys
 
     def _fitting(self) -> list[int]:
-        """Also those that are folded away."""
+        """Return the keys that match the filter, including folded ones."""
         return self._filter.among(self._all, self.state) if self._filter.words else self._all
 
     def _kind(self, key: int) -> str:
         return type(self.state.flights[key].envelope.message).__name__
 
     def mark(self) -> None:
-        """Take the highlighted message in or out, with those that are folded into its row."""
+        """Toggle the mark of the highlighted message and of those folded into its row."""
         if (here := self.key) is not None:
             kind = self._kind(here)
             row = {k for k in self._fitting() if self._kind(k) == kind} if self.folded else {here}
@@ -111,7 +116,7 @@ class Queue(CursorLines):
             self.sync()
 
     def mark_all(self) -> None:
-        """All that are shown, or none if all are marked already."""
+        """Mark all matching messages, or unmark them if all are already marked."""
         shown = set(self._fitting())
         self._marked = self._marked - shown if shown <= self._marked else self._marked | shown
         self.sync()
@@ -121,12 +126,12 @@ class Queue(CursorLines):
         self.sync()
 
     def marked(self) -> list[InFlightMessage]:
-        """Oldest first."""
+        """Return the marked messages, oldest first."""
         return [self.state.flights[key] for key in sorted(self._marked)]
 
     def remark(self) -> str:
-        """What stands under the queue: where in it the highlight is, and what is left out."""
-        place = f"{self.cursor + 1} of {len(self.keys)}" if self.keys else "nothing"
+        """Return the text below the queue: the filter, the position and the number of marks."""
+        place = f"{self.cursor + 1} of {len(self.keys)}" if self.keys else "none"
         left = f" shown of {len(self._all)}" if len(self.keys) < len(self._all) else ""
         words = f"/{' '.join(self._filter.words)} · " if self._filter.words else ""
         marks = f" · {len(self._marked)} marked" if self._marked else ""
@@ -142,7 +147,7 @@ class Queue(CursorLines):
         return self.state.flights.get(self.key) if self.key is not None else None
 
     def cut(self) -> str:
-        """The highlighted message in full, if its row had no room for it."""
+        """Return the highlighted message in full if its row truncates it, or else ""."""
         flight = self.flight
         if flight is None or say(flight.envelope.message) in plain(self.line(self.cursor)):
             return ""
@@ -165,13 +170,13 @@ class Queue(CursorLines):
         return (*drawn, (f"{self.state.step - flight.step:>{AGE}}", "dim"))
 
     def head(self) -> Line:
-        """The names of the columns."""
+        """Return the column headings."""
         ids, link = self._widths()
         left = f"  {pad(HEAD[0], ids)} {pad(HEAD[1], link)} {HEAD[2]}"
         return spread(line((left, "dim")), line((HEAD[3], "dim")), self.columns)
 
     def _widths(self) -> tuple[int, int]:
-        """Columns for an id, and for "src > dst"."""
+        """Return the widths of the id and link columns."""
         return self._ids, self._link
 
 
@@ -181,14 +186,14 @@ def _waits(state: State, key: int) -> bool:
 
 
 def _waiting_last(keys: list[int], state: State) -> list[int]:
-    """A very long queue stays as it is: to go through it at each step would slow down the keys."""
+    """Move blocked messages to the end, except in a very long queue, where that would be slow."""
     if len(keys) > FEW or not (state.world.down or state.world.cuts):
         return keys
     return sorted(keys, key=lambda key: _waits(state, key))
 
 
 def _gone_on(keys: list[int], before: State, now: State) -> list[int]:
-    """The keys of what is in flight now, in order, from those of a moment before or after it."""
+    """Update the sorted keys of the messages in flight from a neighbouring state."""
     flights = now.flights
     if len(flights) < FEW or not 0 <= now.keys - before.keys <= len(flights) // 4:
         return sorted(flights)
@@ -202,7 +207,7 @@ def _gone_on(keys: list[int], before: State, now: State) -> list[int]:
 def queue_line(
     row: QueueRow, widths: tuple[int, int], columns: int, mark: str = "  ", alike: int = 1
 ) -> Line:
-    """ "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7", without its age."""
+    """Return a row without its age: "▸ m9  p1 > a1  2a Accept (1,p1) A   ‶ copy of m7"."""
     ids, link = widths
     stuck = "dim" if row.why or "held" in row.flags else ""
     route = (pad(f"{row.src} > {row.dst}", link), stuck or "name")
@@ -229,11 +234,11 @@ def queue_line(
 
 
 SIGNS = {"held": "‖", "copy": "‶", "replay": "‶", "forged": "!", "edited": "~", "bad": "✗"}
-"""By the first word of a flag."""
+"""The symbol for each flag, by its first word."""
 
 
 def _flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
-    """In brief a copy of m7 is told as "‶ m7"."""
+    """Render a row's flags. If `brief`, "copy of m7" becomes "‶ m7"."""
     flags: list[Cell] = []
     for flag in row.flags:
         what, *rest = flag.split()

@@ -1,4 +1,4 @@
-"""A list that scrolls without scrollbars, at once, and in which a line may be highlighted."""
+"""A list that scrolls instantly, without scrollbars, and can highlight a line."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ from textual.scroll_view import ScrollView
 FAR = 1_000_000_000
 
 TWICE = 1.0
-"""Seconds in which the clicks of a double click come, at most."""
+"""The maximum interval in seconds between the clicks of a double click."""
 
 
 class Scrolling(ScrollView, can_focus=True):
-    """Textual scrolls after the next frame, which would make two of each step; this does not."""
+    """Scrolls within the current frame. Textual's own scrolling would cost a second frame."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("down,j", "move(1)", "down", show=False),
@@ -29,14 +29,15 @@ class Scrolling(ScrollView, can_focus=True):
         Binding("end", f"move({FAR})", "last", show=False),
     ]
     CURSOR: ClassVar[bool] = False
-    """Is one line highlighted?  Else the keys scroll."""
+    """Whether a line is highlighted; otherwise the keys scroll."""
 
     cursor: reactive[int] = reactive(0, repaint=False)
     _clicked: tuple[int, float] = -1, 0.0
 
     class Chosen(Message):
-        """A line was clicked; `column` counts from the start of the line, and `ctrl` tells whether
-        that key was down."""
+        """A line was clicked. `column` counts from the start of the line; `ctrl` is that key's
+        state.
+        """
 
         def __init__(
             self, lines: Scrolling, index: int, column: int, button: int, chain: int, ctrl: bool
@@ -54,7 +55,7 @@ class Scrolling(ScrollView, can_focus=True):
             return self.lines
 
     class Moved(Message):
-        """Another line is highlighted."""
+        """The highlight has moved."""
 
         def __init__(self, lines: Scrolling) -> None:
             super().__init__()
@@ -66,33 +67,33 @@ class Scrolling(ScrollView, can_focus=True):
 
     @abstractmethod
     def count(self) -> int:
-        """How many lines there are."""
+        """Return the number of lines."""
 
     @property
     @abstractmethod
     def rows(self) -> int:
-        """How many of them are in sight."""
+        """The number of visible lines."""
 
     @property
     def below(self) -> int:
-        """How many empty rows one may scroll to below the last line."""
+        """The number of empty rows that can be scrolled into view below the last line."""
         return 0
 
     @property
     def corner(self) -> tuple[int, int]:
-        """Columns and rows before the first line: the frame, and what does not scroll."""
+        """The offset of the first line, past the frame and the header."""
         return 0, 0
 
     @abstractmethod
     def moved(self) -> None:
-        """Another line is highlighted."""
+        """Handle a move of the highlight."""
 
     @abstractmethod
     def scrolled(self) -> None:
-        """Other lines are in sight."""
+        """Handle a change of the scroll position."""
 
     def highlighted(self, index: int) -> bool:
-        """Is this line drawn as the one with the cursor?"""
+        """Return whether a line is drawn with the cursor."""
         return self.CURSOR and index == self.cursor and index < self.count()
 
     def action_move(self, by: int) -> None:
@@ -110,7 +111,7 @@ class Scrolling(ScrollView, can_focus=True):
         self.post_message(self.Moved(self))
 
     def reveal(self, index: int) -> None:
-        """Scroll until this line is in sight, by half a page if it was not."""
+        """Scroll a line into view, by half a page if it is below the visible ones."""
         top, rows = self.scroll_offset.y, self.rows
         if rows and not top <= index < top + rows:
             self.jump(index - 1 if index < top else index - rows // 2)
@@ -122,19 +123,19 @@ class Scrolling(ScrollView, can_focus=True):
             self.scroll_to(y=top, animate=False, immediate=True)
 
     def watch_scroll_x(self, old_value: float, new_value: float) -> None:
-        """Overridden, as Textual would refresh scrollbars that are not there."""
+        """Handle scrolling without refreshing scrollbars, since there are none."""
         self.scrolled()
 
     def watch_scroll_y(self, old_value: float, new_value: float) -> None:
         self.scrolled()
 
     def place(self, cursor: int) -> None:
-        """Highlight a line before `sync`, without telling anybody."""
+        """Highlight a line before `sync`, without posting a message."""
         self.set_reactive(Scrolling.cursor, max(cursor, 0))
 
     @property
     def allow_vertical_scroll(self) -> bool:
-        """Also without a scrollbar, as there is never one."""
+        """Always true, although there is no scrollbar."""
         return True
 
     @property

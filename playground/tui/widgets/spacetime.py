@@ -28,13 +28,15 @@ from playground.views.overview import (
 from playground.views.preview import COLUMNS, past_lines
 
 KEPT = 1_000
-"""How many drawn rows are kept at hand."""
+"""The maximum number of cached rows."""
 
 
 class SpaceTime(CursorLines):
-    """Every step of this line, also those that were undone.  While the keys go here, the causes and
-    the consequences of the chosen one are marked.  `enter` travels to it.  From further away a row
-    stands for many steps; the lower edge stands for all of them."""
+    """Shows every step of the current branch, including undone ones.
+
+    While it has focus, the selected step's causes and effects are marked, and `enter` goes to it.
+    Zoomed out, a row stands for many steps. The lower edge is a bar of the whole run.
+    """
 
     HEADED: ClassVar[bool] = True
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -46,14 +48,14 @@ class SpaceTime(CursorLines):
     ]
 
     class Travel(Message):
-        """The user wants to be at this step."""
+        """Asks the screen to go to a step."""
 
         def __init__(self, step: int) -> None:
             super().__init__()
             self.step = step
 
     class Zoomed(Message):
-        """The diagram is seen from further away now, or from nearer."""
+        """The zoom level has changed."""
 
     def __init__(self, session: Session) -> None:
         super().__init__(id="diagram", title="space-time")
@@ -62,7 +64,7 @@ class SpaceTime(CursorLines):
         self.survey = Survey(session)
         self.clocks = False
         self.size_of_row = 1
-        self._exact = 0  # the step that is chosen among those of its row
+        self._exact = 0  # the selected step within a zoomed-out row
         self._orders: dict[int, Order] = {}
         self._until: int | None = None
         self._pointing = False
@@ -84,8 +86,7 @@ class SpaceTime(CursorLines):
 
     @property
     def step(self) -> int:
-        """The chosen step, on the highlighted row; 0 if there is none.  Of a row of many it is the
-        last, unless one of them was gone to."""
+        """The selected step, or 0. In a zoomed-out row it defaults to the last."""
         if not self.count():
             return 0
         first = self.cursor * self.size_of_row + 1
@@ -98,32 +99,33 @@ class SpaceTime(CursorLines):
         self.cursor = max((step - 1) // self.size_of_row, 0)
 
     def follow(self, until: int | None = None) -> None:
-        """Call this after the session has moved: shows the present, or only what was done until
-        this step."""
+        """Show the current step, or only the steps up to `until`. Call this after the session
+        moves.
+        """
         self._pointing, self._until = False, until
         self._put(self._present)
         self.sync()
         self.reveal(self.cursor)
 
     def point(self, step: int) -> None:
-        """Show this step, its causes and what it caused, until the session moves."""
+        """Mark a step with its causes and effects until the session moves."""
         self._pointing = True
         self._put(step)
         self.reveal(self.cursor)
         self.sync()
 
     def _put(self, step: int) -> None:
-        """Highlight the row of this step, without telling anybody."""
+        """Highlight a step's row without posting a message."""
         self._exact = step
         self.place((step - 1) // self.size_of_row)
 
     @property
     def _telling(self) -> bool:
-        """Is the chosen step marked, with those that it depends on?"""
+        """Whether the selected step and its causal relations are marked."""
         return self.has_focus or self._pointing
 
     def zoom(self, by: int) -> bool:
-        """More steps in a row, or fewer; False if that can't be."""
+        """Zoom out (1) or in (-1). Return False at the limit."""
         index = ZOOMS.index(self.size_of_row) + by
         enough = index <= 0 or (ZOOMS[index - 1 :] and ZOOMS[index - 1] < len(self.chronicle))
         if not (0 <= index < len(ZOOMS) and enough):
@@ -136,7 +138,7 @@ class SpaceTime(CursorLines):
         return True
 
     def told(self, columns: int = COLUMNS) -> tuple[str, list[Line]]:
-        """What the highlighted row is about: a title, and what there is to say."""
+        """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
             event, before = self.chronicle[self.step].event, self.chronicle.state(self.step - 1)
             action = self._session.history.deed(self.step)
@@ -182,7 +184,7 @@ class SpaceTime(CursorLines):
         return known[2]
 
     def _mark(self) -> None:
-        """Find out how the steps in sight stand to the highlighted one."""
+        """Compute the causal order of the visible steps relative to the selected one."""
         self._orders = {}
         if self._telling and self.step and self.size_of_row == 1:
             first = self.scroll_offset.y + 1
@@ -208,15 +210,16 @@ class SpaceTime(CursorLines):
         self.sync()
 
     def along(self, by: int) -> bool:
-        """Move along the arrow of the highlighted step, to where it comes from or goes to; False if
-        there is none."""
+        """Follow the selected step's arrow to its sender or receiver. Return False if there is
+        none.
+        """
         other = self.chronicle.along(self.step, by) if self.step else None
         if other is not None:
             self.choose(other)
         return other is not None
 
     def to_landmark(self, by: int) -> Landmark | None:
-        """To the next step that one may look for, or the one before; None if there is none."""
+        """Select and return the next or previous landmark, if there is one."""
         marks = self.survey.landmarks()
         ahead = [m for m in marks if m.step > self.step] if by > 0 else []
         behind = [m for m in marks if 0 < m.step < self.step] if by < 0 else []
@@ -227,21 +230,23 @@ class SpaceTime(CursorLines):
 
     @property
     def still(self) -> int:
-        """The numbers of the steps."""
+        """The width of the step numbers, which do not scroll horizontally."""
         return self.lanes.left
 
     @property
     def below(self) -> int:
-        """So that a run that goes on scrolls now and then, and not at each step."""
+        """Spare rows at the end, so that a growing run scrolls occasionally instead of at each
+        step.
+        """
         return self.rows // 4
 
     def measure(self) -> int:
-        """What there is room for, and as many whole lanes more as leave a third to the notes."""
+        """Return the visible width plus enough whole lanes to leave a third of it for the notes."""
         more = self.lanes.columns + self.columns // 3 - self.columns
         return self.columns + max(-(-more // self.lanes.pitch), 0) * self.lanes.pitch
 
     def highlighted(self, index: int) -> bool:
-        """The present is marked anyway, so the cursor shows only where the keys are."""
+        """Show the cursor only while a step is selected; the current step has its own marker."""
         return self._telling and super().highlighted(index)
 
     def action_scroll_left(self) -> None:
@@ -251,7 +256,7 @@ class SpaceTime(CursorLines):
         self.shift(1)
 
     def shift(self, by: int) -> None:
-        """Sideways, by whole lanes."""
+        """Scroll horizontally by whole lanes."""
         x = self.scroll_offset.x + by * self.lanes.pitch
         self.scroll_to(x=max(x, 0), animate=False, immediate=True)
 
@@ -259,7 +264,7 @@ class SpaceTime(CursorLines):
         self.post_message(self.Travel(self.step))
 
     def action_slide(self, by: int) -> None:
-        """Back or forward in time, by as many steps as a row has."""
+        """Go back or forward by as many steps as one row holds."""
         now, size = self._session.state.step, self.size_of_row
         self.post_message(self.Travel(max(0, min(now + by * size, len(self.chronicle)))))
 
@@ -267,7 +272,7 @@ class SpaceTime(CursorLines):
 
     @property
     def _bar(self) -> int:
-        """Its columns; beside it stands where we are."""
+        """The width of the bar, beside the position remark."""
         return max(self.columns - width(self._remark) - 2 * bool(self._remark), 0)
 
     def edge(self, upper: bool) -> Line:
@@ -281,7 +286,7 @@ class SpaceTime(CursorLines):
         )
 
     def _hinted(self, edge: Line) -> Line:
-        """Not all lanes may be in sight."""
+        """Add a hint to the upper edge if some lanes are not visible."""
         *head, (rule, tag) = edge
         last, hint = self.lanes.pids[-1], " ^→ more lanes "
         end = self.lanes.left + self.lanes.x(last) - 1 + max(width(last), 2)
@@ -313,7 +318,7 @@ class SpaceTime(CursorLines):
             self.post_message(self.Travel(self._step_at(event)))
 
     def _step_at(self, event: events.MouseEvent) -> int:
-        """Where on the bar the mouse is."""
+        """Return the step under the mouse on the bar."""
         column = max(0, min(event.x - 2, self._bar - 1))
         return step_at(column, len(self.chronicle), self._bar)
 

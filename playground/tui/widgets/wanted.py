@@ -1,4 +1,4 @@
-"""What a filter wants: the messages in flight whose rows have every word of it."""
+"""Filters the messages in flight to those whose rows contain every given word."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from playground.views.view import in_brief, queue_row, spelled
 
 
 class Wanted:
-    """Its words, and what is known already of messages.
+    """The filter's words, with a cache of each message's text.
 
-    What a message says stays as it is, so that is looked through once.  Why it can't be delivered
-    is another thing at each moment, so that is asked again for those that lack a word.
+    A message's content never changes, so it is searched once. The reason why it cannot be delivered
+    depends on the state, so that is checked again for messages that lack a word.
     """
 
     def __init__(self, pids: Sequence[Pid]) -> None:
@@ -26,13 +26,13 @@ class Wanted:
         self._lacking: dict[int, tuple[InFlightMessage, list[str]]] = {}
 
     def want(self, words: str) -> None:
-        """These words from now on."""
+        """Set the filter's words."""
         self.words = tuple(words.lower().split())
         self._sought = [self._meant(word) for word in self.words]
         self._lacking = {}
 
     def among(self, keys: Sequence[int], state: State) -> list[int]:
-        """Those of these keys of messages in flight that fit, in their order."""
+        """Return the keys of the matching messages, in the given order."""
         if len(self._told) > 2 * len(keys):
             self._told, self._lacking = {}, {}  # most of them have arrived
         flights, lacking = state.flights, self._lacking
@@ -49,7 +49,9 @@ class Wanted:
         return found
 
     def _lacks(self, state: State, flight: InFlightMessage) -> list[str]:
-        """The words that do not stand in what never changes of its row, or in its fields."""
+        """Return the words that appear neither in a message's fields nor in the fixed part of its
+        row.
+        """
         known = self._told.get(flight.key)
         if known is None or known[0] is not flight:
             row, fields = queue_row(state, flight), spelled(flight.envelope.message)
@@ -58,8 +60,7 @@ class Wanted:
         return [word for word in self._sought if word not in known[1]]
 
     def _meant(self, word: str) -> str:
-        """The text to look for: anything may be where scripts have a star, and where a link is told
-        a1 is not a10."""
+        """Return the text to search for. In a link, * is a wildcard and a1 does not match a10."""
         src, arrow, dst = word.partition(">")
         if not arrow:
             return word
@@ -72,8 +73,10 @@ def _fits(words: Sequence[str], text: str) -> bool:
 
 
 def _reason(state: State, flight: InFlightMessage, known: dict[Link | int, str]) -> str:
-    """Why it can't be delivered, in full and in brief.  Without an order the whole link has the
-    same reason, and what is held is not asked for more."""
+    """Return why a message cannot be delivered, in full and in brief.
+
+    On a non-FIFO link, all messages that are not held share one cached reason.
+    """
     envelope = flight.envelope
     fifo = flight.held or "fifo" in state.world.rules.model.links
     key = flight.key if fifo else (envelope.src, envelope.dst)
