@@ -70,7 +70,7 @@ def test_another_gives_1_the_clash_in_a_sentence_and_the_intervals(cli: Cli, sta
         "process 0 read 1",
     ]
     assert drawn[2].endswith("> line 4, no answer".replace("> ", ">  "))
-    assert drawn[3].endswith("]   lines 6 to 7, the clash")
+    assert drawn[3].endswith("]   lines 6 to 7, the conflict")
 
 
 def test_for_programs_all_is_one_object(cli: Cli, stale: Path, fine: Path) -> None:

@@ -29,17 +29,17 @@ expect = { p1 = "up", in_flight = 6, "a1.promised" = "(1, p1)", a2 = "down" }
 """
 
 LINES = [
-    "p1 is asked: Propose with value A.",
-    "A copy m1' of the message from p1 to a1 is in flight: Prepare with n (1, p1).",
-    "Message m1 from p1 to a1 is held back: Prepare with n (1, p1).",
+    "p1 receives the request Propose with value A.",
+    "The message from p1 to a1 is duplicated as m1': Prepare with n (1, p1).",
+    "Message m1 from p1 to a1 is held: Prepare with n (1, p1).",
     "Message m1' from p1 to a1 is lost: Prepare with n (1, p1).",
-    "The message from p1 to a2 is changed to m4: Prepare with n (9, p2). "
+    "The message from p1 to a2 is edited and becomes m4: Prepare with n (9, p2). "
     "This is outside the model: edited Prepare.",
     "Message m5 from p1 to a2 is forged: Accept with n (9, p1) and value X.",
-    "An old message is sent again as m6 from p1 to a3: Prepare with n (1, p1).",
-    "The network is cut: a1 and a2 are cut off from p1.",
+    "An earlier message is replayed as m6 from p1 to a3: Prepare with n (1, p1).",
+    "The network is partitioned: a1 and a2 are cut off from p1.",
     "The network is healed.",
-    "The network is cut: p1 no longer reaches a2.",
+    "The network is partitioned: p1 no longer reaches a2.",
     "a3 crashes.",
     "a3 recovers.",
     "a2 will crash after 1 effect of its next step.",
@@ -82,7 +82,7 @@ def test_a_broken_property_is_told_where_it_breaks(cli: Cli, tmp_path: Path) -> 
         'do = ["forge Decide p1>a1 value=X", "forge Decide p1>a2 value=Y", "deliver Decide *>*"]\n'
     )
     out = cli("play", path).out
-    assert "The property validity is violated: " in out
+    assert "Property validity is violated: " in out
     assert "This is outside the model: forged Decide." in out
     assert "Nothing was expected." in out
 

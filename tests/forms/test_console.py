@@ -30,7 +30,7 @@ def test_a_commander_tells_one_to_retreat_as_the_round_begins() -> None:
     session.say("deliver *")
     form = console(session, {})
     told = [field.value for field in form.fields[:3]]
-    assert told == ["told ATTACK", "told RETREAT", "told ATTACK"]
+    assert told == ["sent ATTACK", "sent RETREAT", "sent ATTACK"]
     assert form.options["l1"]["RETREAT"].effect == "✗ nothing changes"  # the first word counts
     assert session.outside() == []
 
@@ -81,7 +81,7 @@ def test_what_nobody_would_believe_says_which_condition_fails() -> None:
     form = console(session, {"src": "l1"})
     assert form.fields[0].value == NOTHING
     values = chosen(form, l2=form.fields[0].choices[1])
-    assert "l2  ✗ refuses it: " in plain(notes(session, form, values)[0])
+    assert "l2  ✗ rejects it: " in plain(notes(session, form, values)[0])
 
 
 def test_a_message_of_a_layer_goes_to_all_who_have_that_layer() -> None:

@@ -71,7 +71,7 @@ def test_fields_of_few_values_are_choices() -> None:
 def test_an_edit_spells_only_what_is_changed(session: Session) -> None:
     [m1, *_] = session.state.in_flight()
     form = messages.edit(session, {}, m1)
-    with pytest.raises(BadInput, match="nothing is changed yet"):
+    with pytest.raises(BadInput, match="change at least one field"):
         form.command(form.values())
     assert str(form.command({"field.n": "(9,p2)"})) == "edit m1 n=(9, p2)"
 
@@ -115,7 +115,7 @@ def test_the_form_of_a_crash_tells_which_step_it_may_cut_short(session: Session)
         faults.crash(session, {"pid": pid}).fields[1].wanted
         for pid in (last.pid, next(p for p in session.world.rules.pids if p != last.pid))
     )
-    assert "the step that it has just taken" in just and "its next step" in later
+    assert "its last step" in just and "its next step" in later
 
 
 def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
@@ -133,7 +133,7 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
         (faults.recover, "no node is down"),
         (faults.heal, "no link is cut"),
         (faults.advance, "this model has no clocks: timing is async"),
-        (faults.clock, "there are no clocks here: timing is async"),
+        (faults.clock, "no clocks: its timing is async"),
     ],
 )
 def test_a_form_that_makes_no_sense_now_says_why(session: Session, make: Any, why: str) -> None:

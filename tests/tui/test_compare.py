@@ -48,7 +48,7 @@ def said(d: Driver) -> list[str]:
 @on_screen
 async def test_each_side_of_the_cut_is_told_available_and_consistent() -> None:
     async with starting(beside()) as d:
-        assert "space begins" in d.text() and "Nothing has happened yet" in d.text()
+        assert "space starts the script" in d.text() and "Nothing has happened yet" in d.text()
         await go_on(d, 3)
         assert "side 1    ✗ no       ✓ yes" in d.text()
         await go_on(d, 2)
@@ -73,7 +73,7 @@ async def test_undo_takes_all_lanes_back() -> None:
         await d.press("u")
         assert steps(d) == before and said(d) == shown
         await d.press("u", "u", "u")
-        assert steps(d) == [0, 0, 0] and "space begins" in d.text()
+        assert steps(d) == [0, 0, 0] and "space starts the script" in d.text()
 
 
 @on_screen
@@ -111,9 +111,9 @@ async def test_what_could_be_typed_stands_below_what_is_typed() -> None:
 async def test_the_script_ends_and_says_so() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await go_on(d, 4)
-        assert "That was the whole script" in d.text()
+        assert "End of the script" in d.text()
         await d.press("space")
-        assert "that was the whole script" in d.notices()
+        assert "the script has ended" in d.notices()
 
 
 @on_screen
@@ -150,12 +150,12 @@ async def test_esc_stops_a_long_run_after_as_many_steps_in_all_lanes() -> None:
         await d.press("space")
         before = steps(d)
         await d.command("seed 7 random 1000000")
-        await d.until(lambda: d.where == "LongRunScreen" and " to go" in d.text())
+        await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
         await d.press("escape")
         await d.until(lambda: d.where == "Compare")
         taken = {now - then for now, then in zip(steps(d), before, strict=True)}
         assert len(taken) == 1 and 0 < taken.pop() < 1_000_000
-        assert "stopped after as many steps" in d.notices()
+        assert "all running lanes took the same number of steps" in d.notices()
         assert "in all lanes: seed 7 random " in d.text() and "1000000" not in d.text()
         await d.press("u")
         assert steps(d) == before and "1 of 4" in d.text()
@@ -232,7 +232,7 @@ async def test_what_is_for_one_lane_only_is_told_so() -> None:
         for line in ("goto 1", "redo", "bookmark here", "until answered reached", "save x"):
             await d.command(line)
             verb = line.split()[0]
-            assert f"{verb} is for a single lane: enter opens the one that is" in d.notices()
+            assert f"{verb} works only in a single lane; enter opens the selected" in d.notices()
             await d.press("escape")
             assert steps(d) == there
         await d.command("undo")
@@ -262,7 +262,7 @@ async def test_no_notice_covers_an_end_as_the_script_says_it_and_what_is_told_is
         await go_on(d, 4)
         assert not d.notices()
         await d.press("Y")
-        assert "That was the whole script. Go on as you like." in d.app.clipboard
+        assert "End of the script. Continue on your own." in d.app.clipboard
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space")
         await d.command("finish")
@@ -290,7 +290,7 @@ async def test_all_of_the_narration_is_in_sight_or_a_key_away(name: str) -> None
         assert screen.query_one("#lane-1 #state", LaneState).rows >= 4
         await d.pilot.resize_terminal(60, 16)
         await d.press("M", *["down"] * 9)
-        assert "That was the whole script" in d.text()
+        assert "End of the script" in d.text()
 
 
 KEYS = sorted({k for a in COMPARE for k in a.keys.split(",")} - {"q", "ctrl+q", "m", "ctrl+p", "N"})

@@ -48,7 +48,7 @@ async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
 async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
     config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.ask" = "J"\n')
     async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
-        for words in ("N begins.", "N goes on with the script", "J submits", "E undo, : comm"):
+        for words in ("N starts the script.", "N continues the script", "J submits", "E undo, : comm"):
             assert words in d.text()
         await d.press("N", "N", "N")
         assert "N shows the answer" in d.text()
@@ -79,15 +79,15 @@ def test_without_a_file_there_are_no_wishes() -> None:
     ("text", "why"),
     [
         ('[keys]\n"message.dorp" = "X"\n', "did you mean message.drop?"),
-        ('[keys]\n"message.drop" = "u"\n', "u is the key of time.undo already"),
-        ('[keys]\nscript.next = "n"\n', "n is the key of run.advance already"),
-        ('[keys]\n"run.step" = "s, k"\n', "k moves through lists already"),
-        ('[keys]\nmessage.drop = "u"\n', "2:1: u is the key of time.undo already"),
-        ('[keys]\n"message.drop" = "?"\n', "? is the key of view.help already"),
+        ('[keys]\n"message.drop" = "u"\n', "u is already bound to time.undo"),
+        ('[keys]\nscript.next = "n"\n', "n is already bound to run.advance"),
+        ('[keys]\n"run.step" = "s, k"\n', "k is reserved for moving through lists"),
+        ('[keys]\nmessage.drop = "u"\n', "2:1: u is already bound to time.undo"),
+        ('[keys]\n"message.drop" = "?"\n', "? is already bound to view.help"),
         ('[keys]\n"message.drop" = "delte"\n', "did you mean delete?"),
         ('[keys]\n"message.drop" = ""\n', "is not a key"),
         ('[keys]\n"message.drop" = []\n', "is not a key"),
-        ("[keys]\nmessage.drop = 3\n", "2:1: the keys of message.drop are to be a text"),
+        ("[keys]\nmessage.drop = 3\n", "2:1: the keys of message.drop must be a string"),
         ('colour = "red"\n', "colour"),
         ("[keys\n", "not valid TOML"),
     ],
@@ -161,7 +161,7 @@ def test_a_letter_means_the_same_on_every_screen() -> None:
 
 def test_an_action_keeps_its_earlier_key_where_a_config_has_taken_the_present_one() -> None:
     assert keymap(wish('[keys]\n"view.blank" = "H"\n')) == {"view.blank": "H", "view.notes": "n"}
-    with pytest.raises(BadInput, match=r"n is the key of view\.notes"):
+    with pytest.raises(BadInput, match=r"n is already bound to view\.notes"):
         keymap(wish('[keys]\n"view.blank" = "n,H"\n'))
 
 
@@ -181,5 +181,5 @@ def test_a_key_that_was_free_in_an_earlier_version_may_be_chosen(name: str, key:
 
 
 def test_an_action_of_courses_may_not_take_the_key_of_another() -> None:
-    with pytest.raises(BadInput, match=r"m is the key of session\.menu"):
+    with pytest.raises(BadInput, match=r"m is already bound to session\.menu"):
         keymap(Config(keys={"script.go_on": "m"}))

@@ -41,7 +41,7 @@ async def test_brackets_walk_along_arrows_and_enter_travels_there() -> None:
         await d.press("left_square_bracket")
         assert diagram.step == 1
         await d.press("left_square_bracket")
-        assert "step 1 has no message sent by a step before it" in d.notices()
+        assert "step 1 has no message sent by an earlier step" in d.notices()
         await d.press("right_square_bracket", "enter")
         assert (diagram.step, d.step) == (2, 2)
 
@@ -68,7 +68,7 @@ async def test_from_further_away_a_row_stands_for_many_steps_and_enter_travels_t
         await d.press("home", "enter")
         assert d.step == 10
         await d.press("left_parenthesis", "left_parenthesis")
-        assert "the whole run is in sight" in d.notices()
+        assert "the whole run is visible" in d.notices()
         await d.press("right_parenthesis", "right_parenthesis")
         assert "×10" not in d.text() and d.play.query_one(SpaceTime).step == 10
 
@@ -83,7 +83,7 @@ async def test_left_and_right_go_through_time_and_braces_from_mark_to_mark() -> 
         await d.press("left_curly_bracket")
         assert (d.step, d.play.query_one(SpaceTime).step) == (10, 8)
         await d.press("left_curly_bracket")
-        assert "nothing is marked before step 8" in d.notices()
+        assert "no fault, violation or bookmark before step 8" in d.notices()
 
 
 @on_screen
@@ -135,7 +135,7 @@ async def test_where_no_clocks_can_be_shown_a_key_says_why() -> None:
     async with playing("consensus/paxos") as d:
         d.play.commands.say("run fifo 20")
         await d.press("3", "left_parenthesis", "V")
-        assert "clocks stand beside single steps" in d.notices()
+        assert "vector clocks need one step per row" in d.notices()
 
 
 @on_screen

@@ -128,7 +128,7 @@ def test_a_bug_is_written_down_and_told_in_one_line(home: Path) -> None:
     printed, status = ended(child)
     after = printed.rpartition(OFF)[2]
     assert status == 3
-    assert "playground: a bug ended the screen; the details are in" in " ".join(after.split())
+    assert "playground: internal error; the details are in" in " ".join(after.split())
     assert "Traceback" not in after
     [file] = home.rglob("crash-*.txt")
     assert "RuntimeError: boom [red]" in file.read_text(encoding="utf-8")

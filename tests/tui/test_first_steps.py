@@ -38,7 +38,7 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
         await d.press("x", "x")
         assert "1 of 8" in d.text() and "Press B to reset" in d.text()
         await d.press("B", "enter", "u", "u")
-        assert "space begins" in d.text()
+        assert "space starts the script" in d.text()
         await d.press("space", "x")
         assert "3 of 8" in d.text()
     task = last_left()

@@ -75,7 +75,7 @@ async def test_a_form_tells_the_keys_of_the_field_that_one_is_in() -> None:
         await d.press("f")
         assert "← → choose" in d.text()
         await d.press("down", "down")
-        assert "← → move   space in or out   * all" in d.text()
+        assert "← → move   space toggle   * all" in d.text()
         await d.press("asterisk")
         assert ":forge Prepare p1>p1,p2,a1,a2,a3" in d.text()
         await d.press("down")
@@ -86,7 +86,7 @@ async def test_a_form_tells_the_keys_of_the_field_that_one_is_in() -> None:
 async def test_a_forger_without_keys_is_told_how_to_get_them() -> None:
     async with playing("synchronous/sm") as d:
         await d.press("i", "f")
-        assert "rejected: bad tag" in d.text() and "C gives you a node's keys" in d.text()
+        assert "rejected: bad tag" in d.text() and "C corrupts a node, which gives you" in d.text()
 
 
 @on_screen

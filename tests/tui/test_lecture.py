@@ -110,16 +110,16 @@ async def test_notes_are_hidden_until_they_are_asked_for_and_the_screen_can_be_b
 async def test_it_goes_on_by_itself_after_the_time_that_reading_takes() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r")
-        assert "by itself" in d.text()
+        assert "▶ auto" in d.text()
         usual = lecture(d).seconds
         assert usual >= LEAST
         await d.press("plus")
         assert lecture(d).seconds < usual
         lecture(d)._go_on()
         await d.pilot.pause()
-        assert "1 of 11" in d.text() and "by itself" in d.text()
+        assert "1 of 11" in d.text() and "▶ auto" in d.text()
         await d.press("r")
-        assert "by itself" not in d.text()
+        assert "▶ auto" not in d.text()
 
 
 @on_screen
@@ -147,7 +147,7 @@ async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_diagra
         await d.pilot.resize_terminal(50, 10)
         await d.pilot.pause()
         told = " ".join(d.text().split())
-        assert told == "50x10 is too small to lecture in; 60x16 is enough."
+        assert told == "50x10 is too small; enlarge the terminal to 60x16."
         await d.press("space")
         await d.pilot.resize_terminal(60, 16)
         await d.pilot.pause()
@@ -226,7 +226,7 @@ async def test_a_blank_screen_waits_although_it_goes_by_itself() -> None:
         await d.pilot.pause()
         assert not d.text().strip() and d.step == 0
         await d.press("b")
-        assert "by itself" in d.text()
+        assert "▶ auto" in d.text()
 
 
 @on_screen
@@ -254,7 +254,7 @@ async def test_it_waits_while_something_lies_over_it_and_ends_with_the_script() 
             assert lecture(d)._auto is not None
             lecture(d)._go_on()
             await d.pilot.pause()
-        assert "11 of 11" in d.text() and "by itself" not in d.text()
+        assert "11 of 11" in d.text() and "▶ auto" not in d.text()
 
 
 @on_screen
@@ -395,8 +395,8 @@ async def test_at_the_end_of_the_script_the_presenter_is_told_so() -> None:
         await d.press("r")
         lecture(d)._go_on()
         await d.pilot.pause()
-        assert "by itself" not in d.text()
-        assert "that was the whole script; pgup goes back, esc leaves" in d.notices()
+        assert "▶ auto" not in d.text()
+        assert "end of the script; pgup goes back, esc leaves the lecture" in d.notices()
 
 
 @on_screen

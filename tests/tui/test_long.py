@@ -156,9 +156,9 @@ def test_in_a_lecture_too(tmp_path: Path) -> None:
             assert d.where == "LongRunScreen"
             await d.press("escape")
             await d.until(lambda: d.where == "Lecture")
-            assert "this step of the script is not done" in d.notices()
+            assert "this step of the script is incomplete" in d.notices()
             assert d.play.game.playback is not None and d.play.game.playback.done == 0
-            assert "by itself" not in d.text()
+            assert "▶ auto" not in d.text()
             await d.press("escape")
             assert d.step > 0
 

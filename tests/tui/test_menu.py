@@ -55,9 +55,9 @@ async def test_on_a_small_screen_what_is_told_of_a_scenario_is_read_page_by_page
     glimpse.cache_clear()
     async with starting(Playground(), (80, 24)) as d:
         await d.type("dueling leaders")
-        assert "read on" in d.text() and "It begins:" not in d.text()
+        assert "read more" in d.text() and "First step:" not in d.text()
         await d.press("ctrl+down")
-        assert "It begins:" in d.text()
+        assert "First step:" in d.text()
         await d.until(lambda: glimpse.cache_info().currsize)
         await d.press(*["ctrl+down"] * 9)
         assert "m9   p1 > a3" in d.text()
@@ -90,7 +90,7 @@ async def test_what_was_saved_in_this_folder_stands_in_the_menu() -> None:
         await d.press("m")
         assert "yours" in d.text()
         await d.type("my_run")
-        assert "▸   Paxos, continued" in d.text() and "It ends with" in d.text()
+        assert "▸   Paxos, continued" in d.text() and "Expected result:" in d.text()
         await d.press("enter")
         assert d.play.game.scripted
         await d.press("m")
@@ -138,7 +138,7 @@ async def test_nothing_fits_and_escape_shows_everything() -> None:
         await d.type("2pc")  # which the page of a protocol says
         assert "two_phase_commit" in d.text()
         await d.type("no such thing")
-        assert "Nothing fits; esc shows everything." in d.text()
+        assert "No matches; esc clears the filter." in d.text()
         await d.press("enter")  # nothing to open
         await d.press("escape")
         assert d.app.screen.query_one(Input).value == ""
@@ -149,7 +149,7 @@ async def test_nothing_fits_and_escape_shows_everything() -> None:
 async def test_f1_tells_the_keys() -> None:
     async with starting(Playground(), (80, 24)) as d:
         await d.press("f1")
-        assert "Play what is highlighted." in d.text()
+        assert "Open the highlighted entry." in d.text()
 
 
 @on_screen

@@ -108,7 +108,7 @@ async def test_a_node_is_selected_wherever_it_is_clicked_and_crashed_by_the_righ
         assert d.play.query_one(Nodes).pid == "a3"
         await d.pilot.click(pane, offset=(5, 7), button=3)
         await d.pilot.pause()
-        await click_word(d, "At once, or in the middle", d.app.screen)
+        await click_word(d, "Crash a node, now or in the middle", d.app.screen)
         assert ":crash a3" in d.text()
 
 
@@ -119,9 +119,9 @@ async def test_the_keys_that_a_menu_of_the_right_button_lists_choose_from_it() -
         for key, seen in [("x", "last: drop m7"), ("y", "replay")]:
             await d.pilot.click("#queue", offset=(5, 2), button=3)
             await d.pilot.pause()
-            assert "It arrives." in d.text()
+            assert "Deliver the message." in d.text()
             await d.press(key)
-            assert "It arrives." not in d.text()
+            assert "Deliver the message." not in d.text()
             assert seen in d.text()
 
 

@@ -187,10 +187,10 @@ async def test_help_begins_with_the_pane_that_has_the_keys() -> None:
     async with playing() as d:
         await d.press("3", "question_mark")
         text = d.text()
-        assert "A double click travels to a step" in text and "back in time" in text
+        assert "The steps of the current branch" in text and "back in time" in text
         await d.press("escape", "1", "question_mark")
         text = d.text()
-        assert "what each remembers" in text and "previous node" in text
+        assert "The state of each node" in text and "previous node" in text
         assert "back in time" not in text
 
 
@@ -276,7 +276,7 @@ def row(d: Driver, words: str) -> int:
 async def test_where_nothing_is_in_flight_it_says_what_can_be_done() -> None:
     for name, words in [
         ("synchronous/om", "i ends the round"),
-        ("detectors/fixed_timeout", "n lets time pass"),
+        ("detectors/fixed_timeout", "n advances time"),
         ("impossibility/two_generals", "t fires a timer: A Deadline, B Deadline"),
     ]:
         async with playing(name) as d:
@@ -296,11 +296,11 @@ async def test_a_notice_is_up_once_however_often_it_is_called_for() -> None:
 async def test_after_the_script_it_says_how_to_go_on() -> None:
     async with playing("consensus/px_happy") as d:
         while d.play.game.scripted or d.play.story.open:
-            assert "That was the whole script" not in d.text()
+            assert "End of the script" not in d.text()
             await d.press("space")
         step = d.step
         await d.press("M", "space")  # the queue alone
-        assert "That was the whole script" in d.text() and d.step == step and not d.notices()
+        assert "End of the script" in d.text() and d.step == step and not d.notices()
 
 
 @on_screen

@@ -101,7 +101,7 @@ async def test_what_can_not_be_delivered_stays_with_its_reason() -> None:
         await d.command("crash a1")
         text = d.text()
         assert "Accept (1,p1) A   ✖ a1 down" in text
-        assert "it can't arrive: a1 is down since step 8" in text
+        assert "cannot be delivered: a1 is down since step 8" in text
         assert "✖ DOWN" in text
         await d.press("enter")
         assert "a1 is down" in d.notices()
@@ -369,7 +369,7 @@ async def test_a_right_click_offers_what_can_be_done_to_a_message() -> None:
         await d.press("space")
         await d.pilot.click(Queue, offset=(6, 2), button=3)
         await d.pilot.pause()
-        assert "One more copy of it is under way." in d.text()
+        assert "Put a second copy of the message in flight." in d.text()
         await d.press("down", "enter")
         await d.pilot.pause()
         assert d.log()[-1] == "drop m7"

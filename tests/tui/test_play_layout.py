@@ -86,7 +86,7 @@ async def test_l_shows_the_log_where_the_diagram_was() -> None:
 @on_screen
 async def test_below_60x16_a_sentence_says_so_and_a_larger_one_brings_it_back() -> None:
     async with playing(size=(50, 12)) as d:
-        assert "50x12 is too small to play in; 60x16 is enough." in d.text()
+        assert "50x12 is too small; enlarge the terminal to 60x16." in d.text()
         await d.pilot.resize_terminal(120, 40)
         await d.pilot.pause()
         assert "╭ p1 proposer" in d.text()

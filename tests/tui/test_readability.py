@@ -112,7 +112,7 @@ def test_a_certificate_opens_as_a_tree() -> None:
 async def test_the_help_is_filtered_by_typing_and_the_palette_explains_terms() -> None:
     async with playing() as d:
         await d.press("question_mark", *"quox", "backspace")
-        assert "quorum: A set of nodes" in d.text() and "It is lost." not in d.text()
+        assert "quorum: A set of nodes" in d.text() and "Lose the message." not in d.text()
         await d.press("escape", "ctrl+p")
         await d.type("bivalent")
         await d.until(lambda: "Two different decisions" in d.text())

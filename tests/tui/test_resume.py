@@ -27,7 +27,7 @@ def left(short_parts: None) -> Path:
 
 
 async def begun(d: Driver) -> None:
-    await d.until(lambda: d.where == "LongRunScreen" and " to go" in d.text())
+    await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
 
 
 def steps(path: Path) -> int:

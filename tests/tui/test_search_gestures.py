@@ -122,7 +122,7 @@ async def test_keys_are_free_while_it_searches_and_esc_stops_it_at_once() -> Non
         await d.press("enter", "x")
         assert d.step == before + 2
         await d.press("escape")
-        assert "The search is stopped: nothing in" in d.notices()
+        assert "Search stopped: nothing found in" in d.notices()
         assert "to be tried" not in d.text()
         await d.until(lambda: not alive(child))
         await d.command("reach chosen")
@@ -135,9 +135,9 @@ async def test_the_key_that_begins_a_search_stops_it_and_only_one_runs_at_a_time
         await d.press("space")
         await d.command(LONG)
         await d.command("search")
-        assert "a search is under way; esc stops it" in d.notices()
+        assert "a search is already running; esc stops it" in d.notices()
         await d.press("escape", "S")
-        assert "The search is stopped" in d.notices()
+        assert "Search stopped" in d.notices()
 
 
 @on_screen
@@ -218,7 +218,7 @@ async def test_without_a_showpiece_the_key_says_so() -> None:
     Path("plain.py").write_text(PLAIN, encoding="utf-8")
     async with playing("./plain.py") as d:
         await d.press("I")
-        assert "names no showpiece; S searches for anything" in d.notices()
+        assert "has no showpieces; S opens the search form" in d.notices()
 
 
 PLAIN = '''

@@ -10,7 +10,7 @@ SMALL = (80, 24)
 @on_screen
 async def test_a_script_begins_with_its_story() -> None:
     async with playing(size=SMALL) as d:
-        assert "[4 Story]" in d.text() and "space begins." in d.text()
+        assert "[4 Story]" in d.text() and "space starts the script." in d.text()
         await d.press("space")
         assert "p1 wants to propose" in d.text()
 

@@ -63,7 +63,7 @@ async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed()
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         assert not d.play.auto.running
         await d.press("space", "N")
-        assert "nothing follows" in d.notices()
+        assert "there is no next lesson" in d.notices()
     found = left()
     assert found is not None and found.title == "Dueling leaders"
 

@@ -79,7 +79,7 @@ async def test_a_command_that_takes_no_step_leaves_the_marks_of_the_last_one() -
 async def test_a_long_run_tells_how_far_it_is_and_esc_stops_it() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.command("seed 7 random 1000000")
-        await d.until(lambda: d.where == "LongRunScreen" and " to go" in d.text())
+        await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
         await d.press("x", "u", "escape")  # only esc is heard
         await d.until(lambda: d.where == "Play")
         assert d.log()[-1] == f"seed 7 random {d.step}" and 0 < d.step < 1_000_000
@@ -123,7 +123,7 @@ async def test_any_two_moments_can_be_compared_also_on_other_branches() -> None:
 async def test_a_long_run_that_is_left_is_not_lost() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.command("seed 7 random 1000000")
-        await d.until(lambda: d.where == "LongRunScreen" and " to go" in d.text())
+        await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
         await d.pilot.resize_terminal(80, 24)
         await d.pilot.resize_terminal(50, 12)
         session = d.session
@@ -137,6 +137,6 @@ async def test_a_long_run_that_is_left_is_not_lost() -> None:
 async def test_what_a_form_has_no_room_for_is_counted() -> None:
     async with playing() as d:
         await d.press(*["space"] * 5, "D")
-        assert "… and 10 lines more: enter shows all" in d.text()
+        assert "… and 10 more lines; enter shows all" in d.text()
         await d.press("enter")
-        assert "in flight now" in d.text() and "lines more" not in d.text()
+        assert "in flight now" in d.text() and "more lines" not in d.text()

@@ -23,7 +23,7 @@ def test_each_line_says_in_words_what_it_shows() -> None:
     assert drawn(ops, position, clash=ops[2], unit="step") == [
         "0 wrote 1            [--------]             steps 3 to 11",
         "1 wanted to write 2      [--------------->  step 6, no answer",
-        "2 read 1                           [----]   steps 13 to 21, the clash",
+        "2 read 1                           [----]   steps 13 to 21, the conflict",
     ]
 
 

@@ -39,20 +39,20 @@ def told(session: Session, line: str) -> str:
 @pytest.mark.parametrize(
     ("timing", "line", "sentence"),
     [
-        ("rounds", "tick", "The round is over, and the next one begins."),
-        ("timed", "advance 2.5", "Time passes: 2.5."),
+        ("rounds", "tick", "The round ends and the next one begins."),
+        ("timed", "advance 2.5", "Time advances by 2.5."),
         ("timed", "clock p1 rate=2", "The clock of p1 runs at a rate of 2 from now on."),
         (
             "timed",
             "clock p1 rate=1 strobe",
             "The clock of p1 runs at a rate of 1 from now on and is set to the real time.",
         ),
-        ("timed", "clock p1 offset=-1", "The clock of p1 is set by -1."),
-        ("async", "corrupt a1", "a1 is a traitor from now on."),
-        ("async", "corrupt a1 silent", "a1 is a traitor from now on, and follows silent."),
-        ("async", "recover a1 amnesia", "a1 recovers, its disk is lost."),
+        ("timed", "clock p1 offset=-1", "The clock of p1 is shifted by -1."),
+        ("async", "corrupt a1", "a1 becomes Byzantine."),
+        ("async", "corrupt a1 silent", "a1 becomes Byzantine, with the strategy silent."),
+        ("async", "recover a1 amnesia", "a1 recovers with an empty disk."),
         ("async", "heal", "The network is healed."),
-        ("async", "cut {p1} | {a1} | {a2,a3}", "The network is cut: a1; a2 and a3; p1."),
+        ("async", "cut {p1} | {a1} | {a2,a3}", "The network is partitioned: a1; a2 and a3; p1."),
     ],
 )
 def test_acts_of_all_models_are_told(timing: str, line: str, sentence: str) -> None:
@@ -87,9 +87,9 @@ def test_nodes_may_have_any_names(tmp_path: Path) -> None:
             'crash "Aix > after=1"',
         )
     ] == [
-        "{Rome} is asked: Start. {Rome} sends m1 to New York: Greeting.",
+        "{Rome} receives the request Start. {Rome} sends m1 to New York: Greeting.",
         "New York receives m1 from {Rome}: Greeting. It is ignored.",
-        "The network is cut: Aix > after=1 and {Rome} are cut off from New York.",
+        "The network is partitioned: Aix > after=1 and {Rome} are cut off from New York.",
         "The network is healed: New York reaches {Rome}.",
         "Aix > after=1 crashes. This is outside the model: 1 crash > 0.",
     ]

@@ -68,7 +68,7 @@ def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> N
         ("✖", "a1 crashes"),
         ("═", "links are cut"),
         ("⚑", "bookmark dark"),
-        ("─", "all links are mended"),
+        ("─", "all links are healed"),
         ("▲", "a1 recovers"),
         ("!", "forged from p2"),
     ]

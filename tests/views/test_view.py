@@ -196,7 +196,7 @@ def test_a_refusal_names_the_condition_even_if_that_asks_a_method_of_the_node() 
 def test_what_cannot_arrive_is_previewed_with_its_reason() -> None:
     session = paxos("ask p1 Propose value=A", "crash a1")
     [m1, *_] = session.state.in_flight()
-    assert preview(session, m1).alarms == ("it can't arrive: a1 is down since step 2",)
+    assert preview(session, m1).alarms == ("cannot be delivered: a1 is down since step 2",)
 
 
 def test_the_preview_of_a_message_for_a_layer_is_that_of_its_handler_there() -> None:
@@ -214,7 +214,7 @@ def test_a_message_that_would_break_a_property_says_so() -> None:
         "deliver Accept p2>a1",
     )  # fmt: skip
     flight = next(f for f in session.state.in_flight() if f.origin == "forged")
-    assert any("it would break agreement" in alarm for alarm in preview(session, flight).alarms)
+    assert any("would violate agreement" in alarm for alarm in preview(session, flight).alarms)
 
 
 def test_a_forgery_is_previewed_at_each_receiver() -> None:
@@ -231,7 +231,7 @@ def test_before_a_forgery_is_made_it_is_told_what_it_leaves_of_the_model() -> No
     generals.say("tick")
     lie = parse("forge Order c>l2 path=(c,) value=ATTACK")
     [(_, told)] = arrivals(generals, lie)
-    assert told.alarms[0].startswith("outside: forged Order")
+    assert told.alarms[0].startswith("outside the model: forged Order")
     generals.say("corrupt c")
     [(_, told)] = arrivals(generals, lie)
     assert not told.alarms
@@ -281,7 +281,7 @@ def test_a_crash_in_the_middle_of_a_step_stands_where_it_happens() -> None:
     chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     planned, _, crashed = (plain(diagram_line(lanes, chronicle[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
-    assert happened(chronicle[1].event) == "a1 is up till the middle of its next step"
+    assert happened(chronicle[1].event) == "a1 will crash during its next step"
     assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
