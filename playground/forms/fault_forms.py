@@ -108,9 +108,7 @@ def advance(session: Session, values: Values) -> Form:
 def clock(session: Session, values: Values) -> Form:
     """Build the form that skews or resets a clock."""
     if session.world.time is None:
-        raise BadInput(
-            f"this model has no clocks: its timing is {session.world.rules.model.timing}"
-        )
+        raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     pid = choice("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
     how = choice("how", "set its", ["rate", "offset", RIGHT], values, steers=True)
     told = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"

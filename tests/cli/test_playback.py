@@ -90,7 +90,7 @@ def test_a_broken_property_is_told_where_it_breaks(cli: Cli, tmp_path: Path) -> 
 def test_a_protocol_without_a_script_is_told_by_its_workload(cli: Cli) -> None:
     ran = cli("two_generals")  # the tests have no terminal
     assert ran.status == 0
-    assert "is asked: Start with plan dawn." in ran.out
+    assert "receives the request Start with plan dawn." in ran.out
 
 
 def test_one_scenario_follows_the_other(cli: Cli) -> None:

@@ -133,7 +133,7 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
         (faults.recover, "no node is down"),
         (faults.heal, "no link is cut"),
         (faults.advance, "this model has no clocks: timing is async"),
-        (faults.clock, "no clocks: its timing is async"),
+        (faults.clock, "this model has no clocks: timing is async"),
     ],
 )
 def test_a_form_that_makes_no_sense_now_says_why(session: Session, make: Any, why: str) -> None:

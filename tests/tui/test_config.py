@@ -48,7 +48,12 @@ async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
 async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
     config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.ask" = "J"\n')
     async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
-        for words in ("N starts the script.", "N continues the script", "J submits", "E undo, : comm"):
+        for words in (
+            "N starts the script.",
+            "N continues the script",
+            "J submits",
+            "E undo, : comm",
+        ):
             assert words in d.text()
         await d.press("N", "N", "N")
         assert "N shows the answer" in d.text()

@@ -29,7 +29,9 @@ async def test_the_queue_is_filtered_as_one_types_and_esc_shows_all() -> None:
     async with playing() as d:
         await both(d)
         await d.press("slash")
-        assert "enter keep the filter  esc clear the filter" in d.text() and "x drop" not in d.text()
+        assert (
+            "enter keep the filter  esc clear the filter" in d.text() and "x drop" not in d.text()
+        )
         await d.type("prepare >a2")
         assert shown(d) == ["m11"]
         assert "/prepare >a2 · 1 of 1 shown of 6" in d.text()

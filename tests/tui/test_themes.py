@@ -55,7 +55,10 @@ def test_without_a_folder_there_are_ours_alone() -> None:
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ('primary = "#12345"\n', "1:1: primary: '#12345' is not a colour; use one such as '#7aa2d8'"),
+        (
+            'primary = "#12345"\n',
+            "1:1: primary: '#12345' is not a colour; use one such as '#7aa2d8'",
+        ),
         ('accent = "red"\n', "the key 'primary' is missing"),
         ('primary = "red"\nacent = "red"\n', "2:1: unknown key 'acent'; did you mean accent?"),
         ('primary = "red"\ndark = "yes"\n', "2:1: dark: expected bool, got str"),
