@@ -1,8 +1,8 @@
-"""Maps of which every change makes a new one, for what a network and a session remember.
+"""Persistent maps, in which every update returns a new map. Networks and sessions use them.
 
-They are those of `immutables`, in C, whose copies share nearly everything.  Where that is missing,
-as on Python 3.14, for which it has no wheel yet, a change copies a small dict: the whole map, or
-one shard of a large one.
+The default is `immutables.Map`, a C implementation with structural sharing. Where it is missing, as
+on Python 3.14, for which it has no wheel yet, an update copies a small dict: the whole map, or one
+shard of a large one.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ K = TypeVar("K")
 V = TypeVar("V")
 
 SMALL = 100
-"""Up to this size, to copy a whole dict is quicker than to find and copy a shard."""
+"""The size up to which copying a whole dict is faster than finding and copying a shard."""
 
 SHARDS = 251
 """A prime, so that keys at regular intervals spread over all shards."""
@@ -36,7 +36,7 @@ class CopiedMap(dict[K, V]):
         return copy
 
     def delete(self, key: K) -> CopiedMap[K, V] | ShardedMap[K, V]:
-        """Raises KeyError if it is not there."""
+        """Return a copy without the key. Raises KeyError if it is missing."""
         if len(self) > SMALL:
             return ShardedMap.of(self).delete(key)
         copy = CopiedMap(self)
@@ -51,13 +51,14 @@ class CopiedMap(dict[K, V]):
             return self._hash
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Without the hash, which differs in another process."""
+        """Omit the cached hash, which differs between processes."""
         return CopiedMap, (dict(self),)
 
 
 class ShardedMap(Mapping[K, V]):
-    """What a large CopiedMap turns into: dicts that the hash of a key chooses from.  It equals the
-    CopiedMap with the same items."""
+    """A large persistent map, split into dicts by key hash. It equals a CopiedMap with the same
+    items.
+    """
 
     __slots__ = ("_shards", "_size")
 
@@ -79,7 +80,7 @@ class ShardedMap(Mapping[K, V]):
         return ShardedMap(shards, self._size + new)
 
     def delete(self, key: K) -> ShardedMap[K, V]:
-        """Raises KeyError if it is not there."""
+        """Return a copy without the key. Raises KeyError if it is missing."""
         shards, at = self._shards.copy(), hash(key) % SHARDS
         shards[at] = shards[at].copy()
         del shards[at][key]
@@ -106,7 +107,7 @@ class ShardedMap(Mapping[K, V]):
         return hash(frozenset(self.items()))
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """In another process, keys belong in other shards."""
+        """Pickle without the shards, because key hashes differ between processes."""
         return CopiedMap, (dict(self),)
 
 

@@ -1,4 +1,4 @@
-"""Immutable, hashable values: what the fields of a node and of a message may hold."""
+"""Immutable, hashable values for the fields of nodes and messages."""
 
 from __future__ import annotations
 
@@ -20,23 +20,24 @@ V = TypeVar("V")
 
 
 Instant = Fraction
-"""A time, or a span of time, by some clock; exact, so that runs repeat to the last digit."""
+"""A point in time or a duration. It is an exact fraction, so that runs are reproducible."""
 
 
 @dataclass_transform(frozen_default=True)
 class Record(msgspec.Struct, frozen=True, gc=False):
-    """A record that cannot change, compared by type and fields.
+    """An immutable record, compared by type and fields.
 
-    Worlds, messages and actions are made by the million.  msgspec makes a record in a third of the
-    time of a NamedTuple, and in an eighth of that of a frozen dataclass.  The garbage collector
-    need not know of them: who never changes is part of no cycle.
+    Worlds, messages and actions are created by the million. msgspec builds a record in a third of
+    the time of a NamedTuple, and an eighth of that of a frozen dataclass. Immutable records cannot
+    form reference cycles, so the garbage collector need not track them.
     """
 
 
 def names_of(kind: type[Any]) -> tuple[str, ...] | None:
-    """The names of the fields of a record, or of a frozen dataclass, in their order; None if values
-    of this type are none.  A dataclass with `repr=False` prints as it likes, and is none."""
-    known: Any = kind  # mypy takes the hash of a value for that of its class
+    """Return the field names of a record or frozen dataclass in order, or None for other types. A
+    dataclass with `repr=False` has its own format and does not count.
+    """
+    known: Any = kind  # mypy confuses the hash of a class with that of its instances
     return _names_of(known)
 
 
@@ -52,15 +53,15 @@ def _names_of(kind: Any) -> tuple[str, ...] | None:
 
 
 def parts_of(value: Any) -> dict[str, Any] | None:
-    """What a record holds, by the names of its fields; None if the value is no record."""
+    """Return a record's fields by name, or None if the value is not a record."""
     names = names_of(type(value))
     return None if names is None else {name: getattr(value, name) for name in names}
 
 
 class Map(dict[K, V]):
-    """A dict that cannot change: `m |= {k: v}` rebinds `m` to a new Map.
+    """An immutable dict: `m |= {k: v}` rebinds `m` to a new Map.
 
-    It iterates in the order of its keys, so equal maps behave equally whatever their history.
+    It iterates in key order, so equal maps behave identically however they were built.
     """
 
     __slots__ = ("_hash",)
@@ -86,7 +87,7 @@ class Map(dict[K, V]):
     __ior__ = __or__  # type: ignore[assignment]
 
     def without(self, *keys: K) -> Map[K, V]:
-        """The same map but for `keys`; keys that are not there do not matter."""
+        """Return the map without `keys`. Missing keys are ignored."""
         return _map({k: v for k, v in self.items() if k not in keys})
 
     def __hash__(self) -> int:  # type: ignore[override]
@@ -104,7 +105,7 @@ class Map(dict[K, V]):
 
 
 def _map(items: dict[K, V]) -> Map[K, V]:
-    """A Map of items that are in order already."""
+    """Build a Map from items that are already sorted."""
     result: Map[K, V] = Map.__new__(Map)
     dict.update(result, items)
     return result
@@ -118,7 +119,7 @@ def _in_order(items: Collection[V]) -> list[V]:
     by_text = any(map(_holds_sets, items))
     try:
         return sorted(items, key=text if by_text else None)  # type: ignore[type-var, arg-type]
-    except (TypeError, AttributeError):  # items of several types have no order of their own
+    except (TypeError, AttributeError):  # items of different types are not comparable
         return sorted(items, key=_sort_key)
 
 
@@ -126,8 +127,9 @@ _sort_keys = dict[int, tuple[object, str]]()
 
 
 def _sort_key(item: object) -> str:
-    """Its text.  A set that grows is sorted again and again, so the texts of its members are kept:
-    by identity, since 1 and True are equal and print differently."""
+    """Return the item's text. Growing sets are sorted repeatedly, so texts are cached, by identity
+    because 1 and True are equal but print differently.
+    """
     known = _sort_keys.get(id(item))
     if known is None:
         if len(_sort_keys) > 10_000:
@@ -137,13 +139,12 @@ def _sort_key(item: object) -> str:
 
 
 def _holds_sets(key: object) -> bool:
-    """For sets `<` means something else, so that sorting them would not put them in order."""
+    """Return whether the key contains a set, for which `<` means subset and cannot sort."""
     return isinstance(key, frozenset) or (isinstance(key, tuple) and any(map(_holds_sets, key)))
 
 
 class FixedSet(frozenset[V]):
-    """A set that iterates in the order of its members, as a Map does in that of its keys.  Others
-    iterate in an order that differs from one run of Python to the next."""
+    """A frozenset that iterates in sorted order. A plain one's order varies between processes."""
 
     __slots__ = ("_members",)
 
@@ -178,7 +179,7 @@ for _name in (
 
 
 def fixed(value: Any) -> Any:
-    """An equal value that iterates in the same order in every run of Python."""
+    """Return an equal value whose iteration order is the same in every process."""
     kind = type(value)
     if kind is frozenset:
         return FixedSet(value)
@@ -192,7 +193,7 @@ _RESERVED = {"true", "false", "None"}
 
 
 def text(value: Any) -> str:
-    """A value in the notation: what is printed can be typed, and equal values print equally."""
+    """Format a value in the notation. The text can be parsed back, and equal values print alike."""
     match value:
         case None:
             return "-"
@@ -226,7 +227,7 @@ def text(value: Any) -> str:
 
 
 def quoted(words: str) -> str:
-    """A text in quotes, in which only what nobody could see is escaped."""
+    """Quote a string, escaping only quotes, backslashes and invisible characters."""
     line = json.dumps(words, ensure_ascii=False)
     if line.isprintable():
         return line
@@ -234,7 +235,9 @@ def quoted(words: str) -> str:
 
 
 def is_legible(line: str, at: int) -> bool:
-    """The joiners between letters belong to the spelling of Persian, Hindi and other languages."""
+    """Return whether a character can be shown unescaped. Zero-width joiners between letters can,
+    because Persian, Hindi and other languages need them.
+    """
     if line[at] not in "\u200c\u200d":
         return line[at].isprintable()
     beside = line[at - 1 : at] + line[at + 1 : at + 2]
@@ -246,7 +249,7 @@ def _by_key(pair: tuple[str, str]) -> list[tuple[int, int, str]]:
 
 
 def _decimal(number: Fraction) -> str:
-    """3, 2.5, or 10/3 where no decimal is exact."""
+    """Format a number as 3 or 2.5, or as 10/3 if it has no exact decimal form."""
     if number.denominator == 1 or abs(number) > 2**53:  # beyond that, floats have no fraction
         return str(number)
     exact = Fraction(f"{float(number):.9f}")
@@ -256,11 +259,11 @@ def _decimal(number: Fraction) -> str:
 
 
 def naturally(values: Iterable[V]) -> list[V]:
-    """In the order in which a person looks for them: a2 comes before a10."""
+    """Sort in natural order, in which a2 comes before a10."""
     return sorted(values, key=lambda value: _natural(repr(value)))
 
 
 def _natural(word: str) -> list[tuple[int, int, str]]:
-    """A key under which a2 comes before a10, and (c,) before (c, a2)."""
+    """Return a sort key that puts a2 before a10, and (c,) before (c, a2)."""
     parts = re.split(r"(\d+)", word.rstrip(",)"))
     return [(1, int(p), "") if p.isdecimal() else (0, 0, p) for p in parts]

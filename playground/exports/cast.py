@@ -1,4 +1,4 @@
-"""A scenario as a recording of a terminal, to be played by asciinema: narration and diagram.
+"""Exports a scenario's narration and diagram as an asciinema recording.
 
 Source  docs.asciinema.org, asciicast v2.
 """
@@ -18,11 +18,11 @@ from playground.views.diagram import StepLog, diagram_line
 COLUMNS, ROWS = 120, 40
 
 STEP, WORD = 0.8, 0.3
-"""Seconds between two steps, and to read a word."""
+"""The seconds between two steps, and the seconds to read one word."""
 
 
 def as_cast(playback: Playback, until: int | None = None) -> str:
-    """Plays what is left of the script, or a part of it.  Raises BadInput."""
+    """Play the rest of the script, or up to `until`, and return the recording. Raises BadInput."""
     now, told = 0.0, []
     for wait, row in _rows(playback, until):
         told.append([round(now, 1), "o", f"{visible(plain(row)).rstrip()}\r\n"])
@@ -34,7 +34,7 @@ def as_cast(playback: Playback, until: int | None = None) -> str:
 
 
 def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]:
-    """Each with the seconds that it stays alone."""
+    """Yield each row with the pause that follows it, in seconds."""
     session = playback.session
     log = StepLog(session)
     # Read as they are played: a later step of the script may undo them.
@@ -54,7 +54,7 @@ def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]
 
 
 def _told(paragraph: Line) -> Iterator[tuple[float, Line]]:
-    """It appears as a whole, and stays alone for as long as it takes to read."""
+    """Yield a paragraph's rows at once, followed by a pause long enough to read it."""
     *rows, last = wrap(paragraph, COLUMNS)
     yield from ((0, row) for row in rows)
     yield WORD * len(plain(paragraph).split()), last

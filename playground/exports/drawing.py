@@ -1,7 +1,7 @@
-"""The space-time diagram of a run, as text and as SVG.
+"""Exports the space-time diagram of a run as text or SVG.
 
-The text is what stands on the screen.  The SVG has room for what a line of text has not: an arrow
-begins where its message was sent, and so slants the more, the longer it was under way.
+The text matches the screen. The SVG also starts each arrow at the step that sent the message, so
+its slope shows how long the message was in flight.
 """
 
 from __future__ import annotations
@@ -20,16 +20,16 @@ from playground.views.picture_export import captioned
 from playground.views.view import say
 
 PITCH, ROW, LEFT, TOP = 130, 30, 70, 60
-"""Of lanes and rows, and where the first of each stands, in pixels."""
+"""The spacing of lanes and rows, and the position of the first of each, in pixels."""
 
 NEIGHBOURS = 40
-"""So many labels of messages before it may stand where the next one would."""
+"""The number of recent message labels that a new label is checked against for overlap."""
 
 LINE, BROAD = 15, 120
-"""Pixels between the lines of the picture below the diagram, and its columns at most."""
+"""The line height in pixels and the maximum columns of the picture below the diagram."""
 
 LETTER = 7.3
-"""Pixels that a letter takes, at most."""
+"""The maximum width of a character, in pixels."""
 
 STYLE = """\
     svg { background: #fbfbf8;
@@ -73,7 +73,7 @@ STYLE = """\
 
 
 def as_text(session: Session, columns: int = 120) -> str:
-    """A line for each step that led to the present moment, under the names of the nodes."""
+    """Return the diagram as text: the node names, then one line per step so far."""
     chronicle = StepLog(session)
     lanes = Lanes.fit(session.world.rules.pids, columns, session.state.step)
     rows = [lanes.head()]
@@ -84,12 +84,12 @@ def as_text(session: Session, columns: int = 120) -> str:
 
 
 def as_svg(session: Session, title: str) -> str:
-    """A picture that loads nothing and runs nothing, for light and dark pages."""
+    """Return the diagram as a self-contained SVG without scripts, for light and dark pages."""
     return below_each_other({title: session})
 
 
 def below_each_other(runs: Mapping[str, Session]) -> str:
-    """Such a picture of several runs, each under its title."""
+    """Return one SVG that stacks the diagrams of several runs, each under its title."""
     drawings = {title: _Drawing(session) for title, session in runs.items()}
     width = max(drawing.width for drawing in drawings.values())
     height = sum(drawing.height for drawing in drawings.values())
@@ -137,14 +137,14 @@ class _Drawing:
         return TOP + step * ROW
 
     def parts(self) -> Iterator[str]:
-        """What lies behind comes first."""
+        """Yield the SVG elements from back to front."""
         yield from self._bands()
         for pid in self.pids:
             yield _text(self.x(pid), TOP - 14, pid, "name", "middle")
             yield from self._lane(pid)
         yield from self._flying()
         steps = [part for moment in self.moments for part in self._step(moment)]
-        yield from sorted(steps, key=lambda part: part.startswith("<text"))  # no line through them
+        yield from sorted(steps, key=lambda part: part.startswith("<text"))  # text goes on top
         for moment in self.moments:
             event = moment.event
             if event.action == "deliver" and event.dst:
@@ -156,7 +156,7 @@ class _Drawing:
             yield _row(LEFT - 20, self.foot + 22 + LINE * n, row)
 
     def _flying(self) -> Iterator[str]:
-        """What has not arrived yet, with its names below the lane of its receiver."""
+        """Draw the messages in flight, with their names below the receiver's lane."""
         names: dict[Pid, list[str]] = {}
         for flight in self.session.state.in_flight():
             src, dst = flight.envelope.src, flight.envelope.dst
@@ -168,7 +168,7 @@ class _Drawing:
             yield _text(self.x(pid), self.foot + 14, told, "dim", "middle")
 
     def _bands(self) -> Iterator[str]:
-        """From each cut to where the last link is mended."""
+        """Shade each period from the start of a partition until its last link is restored."""
         since: int | None = None
         for moment in self.moments:
             if moment.cut and since is None:
@@ -185,7 +185,7 @@ class _Drawing:
         return f'<rect x="{LEFT - 20}" y="{begin}" {size} class="cut"/>'
 
     def _lane(self, pid: Pid) -> Iterator[str]:
-        """Solid while the node is up, dotted while it is down."""
+        """Draw a node's lane: solid while it is up, dotted while it is down."""
         x, began, down = self.x(pid), self.y(0), False
         for moment in self.moments:
             if (pid in moment.down) != down:
@@ -215,7 +215,7 @@ class _Drawing:
                     yield _text(self.x(pid) + 10, y + 4, told, "halo")
 
     def _ran(self, moment: DiagramStep, pid: Pid) -> Iterator[str]:
-        """A dot where a node ran, unless it has crashed in the middle of that."""
+        """Draw a dot where a node took a step, or a cross if it crashed during the step."""
         x, y = self.x(pid), self.y(moment.event.n)
         if pid in moment.down:
             yield _text(x, y + 4, "✖", "sign halo", "middle")
@@ -223,7 +223,7 @@ class _Drawing:
             yield _dot(x, y, "ring" if moment.event.unheard else "dot")
 
     def _message(self, moment: DiagramStep, src: Pid, dst: Pid, lost: bool) -> Iterator[str]:
-        """From the step that sent it to the one that it is about; what is lost ends half-way."""
+        """Draw a message's arrow from its sending step to this one. A lost message stops short."""
         event, y = moment.event, self.y(moment.event.n)
         begin = self.x(src), self.y(moment.cause or 0)
         end: Point = self.x(dst), y
@@ -240,8 +240,9 @@ class _Drawing:
         yield _text(*self._free(begin, end, bend, label, anchor), label, "halo", anchor)
 
     def _bend(self, begin: Point, end: Point) -> float:
-        """How far an arrow bends upwards.  Straight through what happened to a node on its way, it
-        would look as if that node had passed the message on."""
+        """Return how far an arrow must bend upwards to avoid another node's event, which would
+        otherwise appear to have relayed the message.
+        """
         for x in map(self.x, self.pids):
             if not min(begin[0], end[0]) < x < max(begin[0], end[0]):
                 continue
@@ -252,8 +253,7 @@ class _Drawing:
         return 0
 
     def _free(self, begin: Point, end: Point, bend: float, label: str, anchor: str) -> Point:
-        """Near the end of an arrow, since no other one ends on its row; further back, if something
-        else is there."""
+        """Place a label near the arrow's head, or further back if that spot is taken."""
         size = width(label) * LETTER
         places = [_between(begin, end, 0.88 - back * 0.06, bend) for back in range(8)]
         spots = [
@@ -266,13 +266,13 @@ class _Drawing:
         return places[best][0], spots[best].y
 
     def _covers(self, label: Spot) -> bool:
-        """Does something stand there already: another label, a sign, or what is told beside it?"""
+        """Return whether a label would overlap another label, a symbol or a symbol's text."""
         row = round((label.y - 4 - TOP) / ROW)
         signs = [spot for n in (row - 1, row, row + 1) if (spot := self._signs.get(n))]
         return any(label.meets(spot) for spot in (*signs, *self._taken))
 
     def _sign(self, moment: DiagramStep) -> Spot | None:
-        """What stands on a lane in the row of a step."""
+        """Return the area that a step's symbol and text occupy on their lane."""
         event = moment.event
         pid, told = (event.dst, "") if event.action == "deliver" else _mark(moment)
         if pid is None:
@@ -286,11 +286,11 @@ SIGNS = {
     "crash": "✖", "recover": "▲", "corrupt": "☠",
     "suspect": "◌", "trust": "◌", "leader": "◌", "clock": "◌",
 }  # fmt: skip
-"""On the lane of the node that it is about."""
+"""The symbol of each action, drawn on the lane of the affected node."""
 
 
 def _mark(moment: DiagramStep) -> tuple[Pid | None, str]:
-    """What stands on which lane, beside the arrow of a message."""
+    """Return the node on whose lane a step is marked, and the text of the mark."""
     event = moment.event
     match event.action:
         case "forge" | "replay" | "duplicate" | "edit":
@@ -314,7 +314,7 @@ Point = tuple[float, float]
 
 
 class Spot(NamedTuple):
-    """Where a text or a sign stands: from where to where, and on which line."""
+    """The horizontal extent and baseline of a label or symbol."""
 
     left: float
     right: float
@@ -326,7 +326,7 @@ class Spot(NamedTuple):
 
 
 def _between(begin: Point, end: Point, part: float, bend: float = 0) -> Point:
-    """The point that lies so far on the way."""
+    """Return the point at the fraction `part` of an arrow's length."""
     x, y = (a + part * (b - a) for a, b in zip(begin, end, strict=True))
     return round(x, 1), round(y - 2 * part * (1 - part) * bend, 1)
 
@@ -337,7 +337,7 @@ def _text(x: float, y: float, text: str, style: str = "", anchor: str = "start")
 
 
 def _row(x: float, y: float, row: Line) -> str:
-    """A line of cells, as it stands on the screen."""
+    """Render a line of styled text as it appears on the screen."""
     cells = "".join(f'<tspan class="{tag}">{escape(visible(told))}</tspan>' for told, tag in row)
     return f'<text x="{x}" y="{y}" xml:space="preserve">{cells}</text>'
 

@@ -1,4 +1,4 @@
-"""Names for tools that know only letters, digits and _, and have words of their own."""
+"""Converts names to identifiers for formats that have reserved words."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 
 
 def identifiers(names: Iterable[str], reserved: Callable[[str], object]) -> dict[str, str]:
-    """For each name one that the tool can read: the name itself if possible, and none twice."""
+    """Map each name to a unique identifier that is not reserved; unchanged where possible."""
     names = [*names]
     known = {name: name for name in names if _safe(name) == name and not reserved(name)}
     taken = {*known}

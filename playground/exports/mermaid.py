@@ -1,7 +1,7 @@
-"""A run as a sequence diagram of Mermaid, which GitHub and many wikis draw.
+"""Exports a run as a Mermaid sequence diagram, which GitHub and many wikis render.
 
-There a message is one horizontal arrow, so it stands where it arrives, or where it is lost.  What
-else is done is a note, as it is typed.
+A message is a horizontal arrow at the step where it is delivered or dropped. Every other action is
+a note that shows its command.
 
 Source  mermaid.js.org, Sequence diagrams.
 """
@@ -29,7 +29,7 @@ _KEYWORDS = re.compile(
 
 
 def as_mermaid(session: Session, title: str) -> str:
-    """The steps up to the present moment."""
+    """Return the diagram of the steps so far."""
     pids = session.world.rules.pids
     chronicle = StepLog(session)
     names = identifiers(pids, _KEYWORDS.fullmatch)
@@ -61,6 +61,5 @@ def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
 
 
 def _escaped(text: str) -> str:
-    """As codes of characters stands what would end the line or begin a code, a tag, a comment or a
-    formula."""
+    """Escape the characters that would end the line or begin an entity, tag, comment or formula."""
     return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in visible(text))

@@ -1,7 +1,7 @@
-"""The reads and writes of a run as a history of Jepsen, which Knossos and `lincheck` can judge.
+"""Exports the reads and writes of a run as a Jepsen history, for Knossos and `lincheck`.
 
-Where there are several registers, each value is a pair with the key, as in Jepsen's `independent`.
-A process whose operation has no known outcome goes on under a new number, as Jepsen has it.
+With several registers, each value is paired with its key, as in Jepsen's `independent`. After an
+operation of unknown outcome, a process continues under a new number, as in Jepsen.
 
 Source  jepsen.io, the histories of its tests.
 """
@@ -18,15 +18,15 @@ from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.values import quoted, text
 
-KEYED = "; each value stands with its key, as in jepsen.independent; Knossos judges one key alone\n"
+KEYED = "; each value includes its key, as in jepsen.independent; Knossos checks a single key\n"
 
 
 def as_jepsen(session: Session) -> str:
-    """An entry in each line, in EDN.  Raises BadInput where nobody reads or writes."""
+    """Return the history as EDN, one entry per line. Raises BadInput if it would be empty."""
     entries = [*_entries(session)]
     if not entries:
         raise BadInput(
-            f"{session.protocol.name} has no reads and writes to export; a register has, such as "
+            f"{session.protocol.name} has no reads and writes to export; use a register, such as "
             "registers/abd_atomic"
         )
     rows = "".join(f"{{:index {i}, {entry}}}\n" for i, entry in enumerate(entries))
@@ -50,7 +50,7 @@ def _entries(session: Session) -> Iterator[str]:
 
 
 def _told(session: Session) -> Iterator[tuple[Pid, Event]]:
-    """What clients asked and were answered, in order."""
+    """Yield the clients' inputs and outputs in order."""
     for event in session.past():
         if event.action == "ask" and event.pid and isinstance(event.what, Input):
             yield event.pid, event.what

@@ -1,4 +1,4 @@
-"""Recognizes exported files by how they begin, so that an export replaces nothing else."""
+"""Recognises exported files by their first lines, so that an export overwrites no other file."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""A run as a log with vector clocks, for ShiViz, which draws who could know of what.
+"""Exports a run as a log with vector clocks, from which ShiViz draws the happened-before relation.
 
-Two lines for each step of a node: its name and clock, and what it did.
+Each step of a node takes two lines: the node's name and clock, then the event.
 
 Source  Beschastnikh et al., Debugging distributed systems (2016); the input page of ShiViz.
 """
@@ -20,11 +20,11 @@ from playground.views.diagram import StepLog
 from playground.views.view import positional
 
 HEAD = r"(?<host>.*?) (?<clock>{.*})\n(?<event>.*)" + "\n\n"
-"""How ShiViz has to read the rest, and, left empty, what would stand between several runs."""
+"""The header: ShiViz's regular expression for events, and an empty delimiter between runs."""
 
 
 def as_shiviz(session: Session) -> str:
-    """The steps up to the present moment; those that no node took are not in it."""
+    """Return the log of the steps so far, omitting those that no node took."""
     return HEAD + "".join(_entries(session))
 
 
@@ -40,7 +40,7 @@ def _entries(session: Session) -> Iterator[str]:
 
 
 def _deed(event: StepRecord, pid: Pid) -> str:
-    """The message that came, or the line that was typed, and what came of it at this node."""
+    """Describe the delivered message or the command, and its effects at this node."""
     came = event.what if event.action == "deliver" else None
     told = [output for teller, output in event.told if teller == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))

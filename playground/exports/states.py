@@ -1,8 +1,8 @@
-"""The states of a run, for the tools of TLA+: in Apalache's trace format (ITF), and as a module.
+"""Exports the states of a run for TLA+ tools, in Apalache's trace format (ITF) or as a module.
 
-A state has a variable for each node, `down` and `in_flight`, and `action`, the line of the notation
-that led to it.  What is None here is the text "-" there, as it is where it is printed.  A name that
-is no identifier of TLA+, or means something else there, is changed: "host-1" is `host_1`.
+A state has one variable per node, plus `down`, `in_flight` and `action`, the command that led to
+it. None becomes the string "-", as on the screen. A name that is reserved or not a valid TLA+
+identifier is changed: "host-1" becomes `host_1`.
 
 Source  Informal Trace Format, apalache-mc.org, ADR 015; TLC and Sequences of the TLA+ tools.
 """
@@ -33,24 +33,24 @@ _RESERVED = re.compile(
 )
 
 LARGEST = 500_000_000
-"""Characters that the messages in flight may take, in all states of a trace together."""
+"""The limit on the characters taken by messages in flight, summed over all states."""
 
 _NOTHING = "<<>>"
-"""A record or a function without anything in it."""
+"""The empty record or function."""
 
 
 class Fields(dict[str, Any]):
-    """A record: its fields have names, and values of their own types."""
+    """A TLA+ record, as opposed to a function."""
 
 
 def _named(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
-    """By names that are free beside those of ours."""
+    """Yield the parts under valid identifiers that avoid the names in `taken`."""
     names = identifiers(parts, lambda name: name in taken or _RESERVED.fullmatch(name))
     return ((names[name], value) for name, value in parts.items())
 
 
 def as_itf(session: Session, title: str) -> str:
-    """The run up to the present moment as one JSON object, a state per line.  Raises BadInput."""
+    """Return the run so far as an ITF object with one state per line. Raises BadInput."""
     rows = []
     for n, (state, flying) in enumerate(_states(session, lambda m: json.dumps(_itf(m)))):
         fields = json.dumps({"#meta": {"index": n}, **_itf(state)}).removesuffix("}")
@@ -61,7 +61,7 @@ def as_itf(session: Session, title: str) -> str:
 
 
 def as_tla(session: Session, name: str) -> str:
-    """The same as a module with the sequence `Trace`, to be compared with a specification."""
+    """Return the run so far as a TLA+ module that defines the sequence `Trace`."""
     states = ",\n  ".join(
         f"{_tla(state).removesuffix(']')}, in_flight |-> <<{flying}>>]"
         for state, flying in _states(session, _tla)
@@ -73,8 +73,7 @@ def as_tla(session: Session, name: str) -> str:
 
 
 def _states(session: Session, write: Callable[[Fields], str]) -> Iterator[tuple[Fields, str]]:
-    """Each state, and its messages in flight as text.  Each message is written once, however many
-    states list it."""
+    """Yield each state with its messages in flight as text. Each message is formatted once."""
     written, size = cache(lambda flight: write(_message(flight))), 0
     for action, state in _run(session):
         flying = ", ".join(map(written, state.in_flight()))
@@ -88,7 +87,7 @@ def _states(session: Session, write: Callable[[Fields], str]) -> Iterator[tuple[
 
 
 def _run(session: Session) -> Iterator[tuple[str, State]]:
-    """Each state, with the line of the notation that led to it."""
+    """Yield each state with the command that led to it."""
     history = session.history
     state = history.at(0)
     yield "", state
@@ -98,7 +97,7 @@ def _run(session: Session) -> Iterator[tuple[str, State]]:
 
 
 def _state(action: str, state: State) -> Fields:
-    """All variables but `in_flight`."""
+    """Return all variables of a state except `in_flight`."""
     world = state.world
     nodes = {
         pid: Fields(_named({name: v for name, v, _ in variables(world.nodes[pid])}))
@@ -114,7 +113,7 @@ def _message(flight: InFlightMessage) -> Fields:
 
 
 def _record(value: Any) -> Fields | None:
-    """A message or another record, with its kind; None for other values."""
+    """Convert a message or record to fields that include its `kind`; None for other values."""
     parts = parts_of(value)
     if parts is None:
         return None
@@ -165,7 +164,8 @@ def _tla(value: Any) -> str:
 
 
 def _quoted(words: str) -> str:
-    r"""Strings of TLA+ are ASCII, and know fewer escapes than JSON: what they lack is spelled out,
-    as in "\\u00e9"."""
+    r"""Quote a TLA+ string. These are ASCII and have fewer escapes than JSON, so any other escape
+    is written literally, as in "\\u00e9".
+    """
     escaped = json.dumps(words)
     return re.sub(r"\\(.)", lambda e: e[0] if e[1] in r'"\tnfr' else rf"\{e[0]}", escaped)

@@ -1,12 +1,12 @@
-"""Checkers of histories: pure functions from what clients saw to a judgement.
+"""Consistency checkers: pure functions from a history of client operations to a verdict.
 
     history     operations as intervals, and how to record them
-    objects     what objects do if their operations come one by one
-    linear      linearizable
-    registers   safe, regular, atomic
-    orders      sequentially consistent, FIFO, one-copy serializable
-    causality   causally consistent, session guarantees, convergence
+    objects     sequential specifications
+    linear      linearizability
+    registers   safe, regular and atomic registers
+    orders      sequential consistency, FIFO consistency, one-copy serializability
+    causality   causal consistency, session guarantees, convergence
 
-They know nothing of protocols, worlds or files: a protocol's properties judge the histories that
-its clients make, and `playground lincheck` those that were recorded elsewhere.
+They are independent of protocols, worlds and files. Protocol properties use them on the histories
+of simulated clients, and `playground lincheck` on histories recorded elsewhere.
 """

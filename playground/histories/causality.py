@@ -1,12 +1,11 @@
-"""What each process may know: causal consistency, session guarantees, convergence.
+"""Checkers for causal consistency, the session guarantees and convergence.
 
-An operation *knows* another if that came before it at the same process, or is the write that it
-reads, or is known by something that it knows.  No global time is asked for, and no order of writes
-that do not know each other.  Each read may be explained by an order of its own, which is less
-than causal memory asks for: that wants one order for all reads of a process.
+Causal order is the transitive closure of program order and the reads-from relation. It involves no
+real time and does not order concurrent writes. Each read may be explained by its own serialization,
+which is weaker than causal memory, where all reads of a process share one.
 
-Which write a read saw is told by its value.  If several have written that value, the read proves
-nothing against a session guarantee, and for causal consistency every one of them is tried.
+A read is matched to a write by its value. If several writes have that value, the read cannot
+violate a session guarantee, and the causal consistency check tries each of them.
 
 Source  Ahamad et al., Causal memory (1995), with the bad patterns of Bouajjani et al., On verifying
         causal consistency (2017), section 4, for CC; Terry et al., Session guarantees (1994).
@@ -32,23 +31,23 @@ from playground.histories.registers import looks
 from playground.values import Map
 
 WAYS = 5_000
-"""So many ways in which reads may have seen writes, or some of them, `causal` tries at most."""
+"""The maximum number of partial or complete reads-from relations that `causal` tries."""
 
 
 def causal(
     history: History, initial: Hashable = None, seconds: float | None = None, most: int = WAYS
 ) -> Judgement:
-    """Does no read miss a write that it knows, whichever way the reads saw the writes?
+    """Check that under some reads-from relation, no read misses a write in its causal past.
 
-    The ways are tried read by read; one that goes wrong is not followed any further, as to know
-    more does not help.  Not known if that takes more than `seconds`, or `most` ways.
+    The relation is built read by read. A violation prunes the branch, since more edges cannot
+    remove it. The verdict is unknown after `seconds`, or after `most` attempts.
     """
     deadline = None if seconds is None else monotonic() + seconds
     ops = _relevant(history)
     candidates = _candidates(ops, initial)
     for read, found in candidates.items():
         if not found:
-            return Judgement(False, f"{told(ops[read])}, which nobody wrote", (ops[read],))
+            return Judgement(False, f"{told(ops[read])}, which was never written", (ops[read],))
     reads = sorted(candidates, key=lambda i: (len(candidates[i]) > 1, ops[i].invoked))
     judgement, tried, ways = Judgement(True), 0, [_Past.of(ops)]
     while ways:
@@ -57,7 +56,7 @@ def causal(
         if judgement and len(past.sources) == len(reads):
             return judgement
         if tried > most:
-            return Judgement(None, f"no answer after {most} ways in which reads may see writes")
+            return Judgement(None, f"no answer after {most} attempts to match reads to writes")
         if deadline is not None and monotonic() > deadline:
             return Judgement(None, f"no answer within {seconds:g} seconds")
         if judgement:
@@ -67,37 +66,39 @@ def causal(
 
 
 def _likely(past: _Past, read: int, writes: list[int | None]) -> list[int | None]:
-    """The most likely one last: the latest that was called before the read had its answer."""
+    """Sort candidate writes so that the likeliest is last: the latest one invoked before the read
+    returned.
+    """
     end = past.ops[read].responded or 0
     called = {w: -1 if w is None else past.ops[w].invoked for w in writes}
     return sorted(writes, key=lambda w: (called[w] < end, called[w]))
 
 
 def read_your_writes(history: History, initial: Hashable = None) -> Judgement:
-    """Whoever has written something reads that, or something newer."""
+    """Check that a process reads its own latest write, or a newer one."""
     return _session(history, initial, _own_writes)
 
 
 def monotonic_reads(history: History, initial: Hashable = None) -> Judgement:
-    """Whoever has read something reads that again, or something newer."""
+    """Check that a process never reads an older value than it has read before."""
     return _session(history, initial, _own_reads)
 
 
 def monotonic_writes(history: History, initial: Hashable = None) -> Judgement:
-    """Whoever sees a write also sees those that its writer wrote before."""
+    """Check that a process that sees a write also sees the writer's earlier writes."""
     return _session(history, initial, _writes_before)
 
 
 def writes_follow_reads(history: History, initial: Hashable = None) -> Judgement:
-    """Whoever sees a write also sees what its writer had read before."""
+    """Check that a process that sees a write also sees what the writer had read before."""
     return _session(history, initial, _reads_before)
 
 
 def convergent(history: History) -> Judgement:
-    """Does everybody read the same of a key, once nothing is written to it any more?
+    """Check that all processes read the same value of a key once writes to it have stopped.
 
-    Of each process its last read counts, if it begins after all writes have ended.  Without two
-    such processes the judgement is not known yet.
+    Each process's last read counts if it begins after all writes have ended. With fewer than two
+    such reads the verdict is unknown.
     """
     last: dict[Hashable, dict[Hashable, Operation]] = {}
     ended: dict[Hashable, float] = {}
@@ -111,29 +112,32 @@ def convergent(history: History) -> Judgement:
     for reads in last.values():
         for one, other in combinations(reads.values(), 2):
             if one.result != other.result:
-                clash = f"{told(one)}, but {told(other)}, and nothing is written any more"
+                clash = f"{told(one)}, but {told(other)}, after all writes had ended"
                 return Judgement(False, clash, (one, other))
     if any(len(reads) > 1 for reads in last.values()):
         return Judgement(True)
     return Judgement(None, "no two processes have read the same key since the last write")
 
 
-# ---- who knows what
+# ---- causal order
 
 
 @dataclass(frozen=True)
 class _Past:
-    """The operations, the number of the write that each read saw (None: the first value), as far
-    as that is settled, and a bit for each operation that an operation knows."""
+    """The causal order under a partial reads-from relation.
+
+    sources  for each read matched so far, the index of its write (None: the initial value)
+    known    for each operation, a bit set of its causal predecessors
+    """
 
     ops: tuple[Operation, ...]
     sources: Map[int, int | None]
     known: tuple[int, ...]
-    writes: Map[Hashable, tuple[int, ...]]  # by their keys
+    writes: Map[Hashable, tuple[int, ...]]  # by key
 
     @classmethod
     def of(cls, ops: tuple[Operation, ...]) -> _Past:
-        """All that is known before any read has seen anything: what the same process did before."""
+        """Return program order alone, before any read is matched to a write."""
         known = [0] * len(ops)
         numbers = {id(op): i for i, op in enumerate(ops)}
         for line in by_process(ops).values():
@@ -149,7 +153,7 @@ class _Past:
         return cls(ops, Map(), tuple(known), Map(writes))
 
     def seeing(self, read: int, write: int | None) -> _Past:
-        """This read, and all that know it, know the write that it saw, and what that knew."""
+        """Return the order with a reads-from edge from `write` to `read`, transitively closed."""
         sources = self.sources | {read: write}
         if write is None or self.knows(read, write):
             return replace(self, sources=sources)
@@ -161,11 +165,11 @@ class _Past:
         return bool(self.known[one] >> other & 1)
 
     def older(self, one: int | None, other: int) -> bool:
-        """Is what was written first surely older than what was written by the other?"""
+        """Return whether write `one` (None: the initial value) causally precedes `other`."""
         return one is None or (one != other and self.knows(other, one))
 
     def missed(self, read: int) -> int | None:
-        """A write that the read knows, and that is surely newer than the one which it saw."""
+        """Return a write in the read's causal past that supersedes the one it read, or None."""
         write, known = self.sources[read], self.known
         for newer in self.writes[self.ops[read].key]:
             if known[read] >> newer & 1 and self.older(write, newer):
@@ -180,7 +184,7 @@ def _relevant(history: History) -> tuple[Operation, ...]:
 
 
 def _candidates(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[int | None]]:
-    """For each read the writes that it may have seen."""
+    """Return, for each read, the writes that it may have read from."""
     found: dict[int, list[int | None]] = {}
     for i, read in enumerate(ops):
         if looks(read):
@@ -198,10 +202,10 @@ def _causal(past: _Past) -> Judgement:
     ops = past.ops
     for i, op in enumerate(ops):
         if past.knows(i, i):
-            return Judgement(False, f"{told(op)}, and knows what comes of it", (op,))
+            return Judgement(False, f"{told(op)}, which causally depends on itself", (op,))
     for read in past.sources:
         if (newer := past.missed(read)) is not None:
-            clash = f"{told(ops[read])}, though it knows that {told(ops[newer])} after that"
+            clash = f"{told(ops[read])}, but later in its causal past {told(ops[newer])}"
             return Judgement(False, clash, (ops[newer], ops[read]))
     return Judgement(True)
 
@@ -209,7 +213,7 @@ def _causal(past: _Past) -> Judgement:
 # ---- session guarantees
 
 Demand = Callable[[_Past, list[int], int], Iterator[int]]
-"""(past, what the process did before, its read) -> writes to that key that the read must see."""
+"""A function (order, the process's earlier operations, read) -> writes the read must reflect."""
 
 
 def _session(history: History, initial: Hashable, demand: Demand) -> Judgement:
@@ -228,7 +232,7 @@ def _session(history: History, initial: Hashable, demand: Demand) -> Judgement:
                 continue
             for write in demand(past, mine[:n], read):
                 if ops[write].key == ops[read].key and past.older(sure[read], write):
-                    clash = f"{told(ops[read])}, which is older than that {told(ops[write])}"
+                    clash = f"{told(ops[read])}, which is stale because {told(ops[write])}"
                     return Judgement(False, clash, (ops[write], ops[read]))
     return Judgement(True)
 
@@ -242,20 +246,20 @@ def _own_reads(past: _Past, before: list[int], read: int) -> Iterator[int]:
 
 
 def _writes_before(past: _Past, before: list[int], read: int) -> Iterator[int]:
-    """What the writers of the values that it has read had written before those."""
+    """Yield the writes that precede, in program order, a write that the process has read."""
     for seen in _own_reads(past, before, read):
         yield from (i for i in _earlier(past, seen) if not looks(past.ops[i]))
 
 
 def _reads_before(past: _Past, before: list[int], read: int) -> Iterator[int]:
-    """What the writers of the values that it has read had read before those."""
+    """Yield the writes that a writer had read before a write that the process has read."""
     for seen in _own_reads(past, before, read):
         reads = (i for i in _earlier(past, seen) if looks(past.ops[i]))
         yield from (source for i in reads if (source := past.sources.get(i)) is not None)
 
 
 def _earlier(past: _Past, write: int) -> Iterator[int]:
-    """What the same process did before."""
+    """Yield the completed operations that precede `write` in program order."""
     own = past.ops[write]
     return (
         i

@@ -1,4 +1,4 @@
-"""Sets, counters and queues, with what their answers rule out: see `lookahead`."""
+"""Sequential specifications of sets, counters and queues, with their `lookahead` pruning."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from playground.values import Map
 
 
 class _Bits:
-    """Sets as numbers with one bit for each element, which need 1/250 of the memory."""
+    """An encoding of sets as bit masks, which need 1/250 of the memory."""
 
     def __init__(self) -> None:
         self._numbers: dict[Hashable, int] = {}
@@ -37,7 +37,7 @@ class _Bits:
 
 @dataclass(frozen=True)
 class GrowingSet(Sequential[int]):
-    """add v; read: all elements."""
+    """A grow-only set: `add v`, and `read`, which returns all elements."""
 
     initial: int = 0
     bits: _Bits = field(default_factory=_Bits, compare=False, repr=False)
@@ -69,7 +69,7 @@ class GrowingSet(Sequential[int]):
         return self.bits.elements(state)
 
     def outlook(self, history: History) -> Lookahead:
-        """What a read lacks was not there yet."""
+        """Prune by reads: an element that a read lacks was added after that read."""
         first = {op.value: op.invoked for op in reversed(_effective(history, "add"))}
         reads = sorted(_answered(history, "read"), key=lambda op: -op.invoked)
         there = self.value(self.initial)
@@ -92,7 +92,7 @@ class GrowingSet(Sequential[int]):
 
 @dataclass(frozen=True)
 class Counter(Sequential[int]):
-    """add n: the sum after it; read."""
+    """A counter: `add n`, which returns the new sum, and `read`."""
 
     initial: int = 0
     name = "counter"
@@ -115,7 +115,7 @@ class Counter(Sequential[int]):
         return call.f == "read" or call.value == 0
 
     def outlook(self, history: History) -> Lookahead:
-        """If it only grows, a read of less was before."""
+        """Prune by reads: if the counter only grows, a read of a smaller sum came earlier."""
         if any(
             op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
         ):
@@ -132,7 +132,7 @@ class Counter(Sequential[int]):
 
 @dataclass(frozen=True)
 class FifoQueue(Sequential[tuple[Hashable, ...]]):
-    """enqueue v, dequeue: the oldest value, None if there is none."""
+    """A FIFO queue: `enqueue v`, and `dequeue`, which returns the oldest value or None."""
 
     initial: tuple[Hashable, ...] = ()
     name = "queue"
@@ -153,7 +153,7 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
         return call.f == "dequeue" and result is None
 
     def outlook(self, history: History) -> Lookahead:
-        """What was dequeued earlier was enqueued earlier, if its value is unique."""
+        """Prune by dequeues: a unique value that was dequeued earlier was enqueued earlier."""
         came = Counted([*self.initial, *(op.value for op in _effective(history, "enqueue"))])
         went = [op for op in _answered(history, "dequeue") if op.result is not None]
         earlier = _predecessors([op for op in went if came[op.result] == 1])
@@ -167,7 +167,7 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
 
 
 def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
-    """For each value the dequeue that was called last among those that had ended before its own."""
+    """Map each value to the last-invoked dequeue that ended before the value's own began."""
     ended = sorted(dequeues, key=lambda op: op.responded or 0)
     found: dict[Hashable, Operation] = {}
     latest, i = None, 0
@@ -182,8 +182,9 @@ def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
 
 @dataclass(frozen=True)
 class UnorderedQueue(Sequential[Map[Hashable, int]]):
-    """enqueue v, dequeue v: true if it was there.  dequeue None says nothing, or, if `strict`,
-    that the queue was empty."""
+    """A bag: `enqueue v`, and `dequeue v`, which returns whether v was present. `dequeue None`
+    asserts that the bag is empty if `strict`, and is otherwise unconstrained.
+    """
 
     initial: Map[Hashable, int] = Map()
     strict: bool = False
@@ -206,7 +207,7 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         return call.f == "dequeue" and call.value is None
 
     def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
-        """What is said of one element says nothing of the others, but emptiness concerns all."""
+        """Split the history by element, unless a strict check for emptiness involves them all."""
         blank = [op for op in history if self.pure(op.call, op.result) and op.outcome != "fail"]
         if self.strict and any(op.outcome == "ok" for op in blank):
             if any(op.outcome != "ok" for op in blank):

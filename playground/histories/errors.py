@@ -1,4 +1,4 @@
-"""What can't be judged: a history that makes no sense, or asks of an object what it can't do."""
+"""Errors for histories that are malformed or use operations that the object does not have."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from collections.abc import Iterable
 
 
 class BadHistory(ValueError):
-    """The message is one sentence about what is wrong with the history."""
+    """A history that cannot be checked. The message explains why in one sentence."""
 
 
 def unknown(what: str, name: str, known: Iterable[str]) -> str:
-    """ "unknown operation of a mutex 'read'; choose from acquire, release"."""
+    """Format an error such as "unknown model 'x'; choose from register, queue"."""
     return f"unknown {what} {name!r}; choose from {', '.join(known)}"

@@ -1,19 +1,20 @@
-"""The search behind linearizability: which orders of effects are still possible at each answer.
+"""The linearizability search.
 
-A configuration says which of the open operations have taken effect, and in which state the object
-is.  From one answer to the next it is enough to know configurations, so the search goes from answer
-to answer, depth first, and remembers those from which there was no way on.  An operation takes
-effect only when an answer needs it (just in time), and these observations keep the search small:
+A configuration consists of the object's state and the set of pending operations that have been
+linearized. The search proceeds depth first from one response to the next, and memoizes
+configurations that led nowhere. An operation is linearized only when a response requires it (just
+in time). These reductions keep the search small:
 
--  An open operation that leaves every state as it is (a read) takes effect as soon as it fits.
--  Of equal open operations, the one that must answer first goes first; one that may never happen
-   goes last.
--  A step that makes a later answer impossible is not taken (`lookahead`).
--  What may never happen does not happen unless somebody makes use of it.
--  Who has used fewer of the operations that may never happen, and is otherwise equal, can do more.
--  States that no answer tells apart are one state (`lookahead`).
--  What nobody sees is done as soon as something else covers it.
--  States and calls are numbered, and each step of the object is computed once.
+-  A pending read-only operation is linearized as soon as its result matches the state.
+-  Among identical pending operations, the one that responds first goes first, and one of unknown
+  outcome goes last.
+-  A step that makes a later response impossible is pruned (`lookahead`).
+-  An operation of unknown outcome is linearized only if another operation depends on it.
+-  A configuration that has used a subset of the operations of unknown outcome dominates an
+  otherwise equal one.
+-  States that no response distinguishes are merged (`lookahead`).
+-  An operation whose effect is never observed is linearized as soon as another overwrites it.
+-  States and calls are interned, and each transition of the object is computed once.
 
 Source  Wing and Gong, Testing and verifying concurrent objects (1993); Lowe, Testing for
         linearizability (2017), sections 3 (memo) and 5 (just-in-time linearization).
@@ -35,64 +36,66 @@ from playground.histories.objects import Sequential
 
 
 class OutOfTime(Exception):
-    """The search was stopped before it knew."""
+    """The search reached its deadline without a verdict."""
 
 
 class GaveUp(Exception):
-    """The search has looked at as many configurations as it was allowed to."""
+    """The search reached its effort limit without a verdict."""
 
 
 class TooMuch(BadHistory):
-    """It would need more memory than there may be."""
+    """The search would exceed its memory limit."""
 
 
 ROOM = 30_000_000
-"""How many operations may be open at all answers together: they need 8 bytes each."""
+"""The limit on pending operations, summed over all responses. Each takes 8 bytes."""
 
 MEMORY = 1_000_000_000
-"""Bytes that the states of the object may need."""
+"""The limit, in bytes, on the stored states of the object."""
 
 OFTEN = 20_000
-"""The effort between two looks at the clock: some milliseconds."""
+"""The effort between two checks of the deadline; a few milliseconds."""
 
 
 class Kind(NamedTuple):
-    """Operations that differ in nothing but time: the same call, and the same answer."""
+    """A class of operations with the same call and the same result."""
 
     call: Invocation
     result: Any
 
 
 class Open(NamedTuple):
-    """An operation that is open at some answer; `bit` is its own among all that are open then."""
+    """A pending operation. Its `bit` is unique among those pending at the same time."""
 
     bit: int
     kind: int
-    call: int  # the number of its call, whatever it answers
+    call: int  # the index of its call, regardless of the result
     op: Operation
     pure: bool
     hidden: bool
 
 
 class Stage(NamedTuple):
-    """The answer of one operation, and what is open just before."""
+    """The response of one operation, with the operations pending just before it."""
 
     bit: int
     op: Operation
     pures: tuple[Open, ...]
     hidden: tuple[Open, ...]
-    changers: tuple[Open, ...]  # all that are not pure; whoever must answer first comes first
+    changers: tuple[Open, ...]  # those that are not read-only, in order of response
 
 
 Path = tuple[Any, Operation] | None
-"""The operations in the order of their effects, last one first: (path before, operation)."""
+"""A linearization as a linked list, last operation first: (earlier path, operation)."""
 
 
 class Node(NamedTuple):
-    """A configuration at a stage: `done` of the open operations, `spent` of those without end.
+    """A configuration at a stage.
 
-    `before` is the state before something of unknown outcome happened last, if nobody has made use
-    of that yet; else -1.
+    done    the pending operations that are linearized, as a bit set
+    spent   the operations of unknown outcome that are linearized, as a bit set
+    before  the state before the last operation of unknown outcome, if nothing has depended on that
+            operation yet; otherwise -1
     """
 
     stage: int
@@ -104,7 +107,9 @@ class Node(NamedTuple):
 
 
 class TableEntry(NamedTuple):
-    """The state after it (-1: it would not answer so), and the last call that it rules out."""
+    """A transition: the next state (-1 if the result is impossible), and the position of the last
+    invocation that it rules out.
+    """
 
     after: int
     rules_out: int = NEVER
@@ -114,12 +119,12 @@ IMPOSSIBLE = TableEntry(-1)
 
 
 class StepTable:
-    """The object as a table: numbered states, numbered kinds, each step computed once."""
+    """The memoized transition table of an object, with interned states and operation kinds."""
 
     def __init__(self, obj: Sequential[Any], outlook: Lookahead) -> None:
         self.obj = obj
         self.outlook = outlook
-        self.unshown = -1  # the number of all states that are not shown
+        self.unshown = -1  # the index shared by all unobserved states
         self._numbers: dict[Any, int] = {}
         self._size = 0
         self.states: list[Any] = []
@@ -145,7 +150,7 @@ class StepTable:
         return found
 
     def kind(self, call: Invocation, result: Any) -> tuple[int, int]:
-        """The numbers of its kind and of its call."""
+        """Return the indices of the operation's kind and of its call."""
         kind = Kind(call, result)
         number = self._kind_numbers.setdefault(kind, len(self.kinds))
         if number == len(self.kinds):
@@ -168,23 +173,23 @@ class StepTable:
 
 
 class Endless(NamedTuple):
-    """Equal operations that take effect at some time after their call, or never; oldest first."""
+    """Identical operations of unknown outcome, oldest first."""
 
     kind: int
     call: int
-    members: tuple[tuple[int, int, Operation], ...]  # bit, first stage where it is open, operation
+    members: tuple[tuple[int, int, Operation], ...]  # bit, first pending stage, operation
 
 
 @dataclass(frozen=True)
 class Ordering:
-    """What a search came to.
+    """The result of a search.
 
-    path     of an order that explains all answers; None if there is none
-    reached  if there is none: the position of the last answer that any configuration came to;
-             `certain` if all before it can be explained
-    states   if there is none: those in which the object could be then, as far as they are shown
-    unshown  if there is none: could it be in one that no answer shows?
-    tried    how many configurations were looked at
+    path     a linearization, if there is one
+    reached  otherwise, the position of the furthest response that any configuration reached;
+             `certain` if the history before it is known to be linearizable
+    states   otherwise, the observable states that the object could have at that point
+    unshown  otherwise, whether it could also have a state that no response observes
+    tried    the number of configurations visited
     """
 
     possible: bool
@@ -197,12 +202,12 @@ class Ordering:
 
 
 class Frontier:
-    """The search over one object's history.
+    """The search over the history of one object.
 
-    deadline  a time of `time.monotonic()`
-    outlook   what its answers show of the object; by default all that can be known of them
-    reuse     may what is of unknown outcome take effect several times?  That is not so; but what is
-              impossible even then is impossible, and hardly anything has to be remembered
+    deadline  a value of `time.monotonic()`
+    outlook   the pruning derived from the responses; by default the object's full lookahead
+    reuse     let operations of unknown outcome take effect repeatedly. This over-approximation is
+              sound for refuting a history, and needs almost no memoization
     """
 
     def __init__(
@@ -225,14 +230,14 @@ class Frontier:
 
     @property
     def least(self) -> int:
-        """The effort of a search that never errs."""
+        """The effort of a search that never backtracks."""
         return sum(2 + len(stage.changers) + len(self.endless) for stage in self.stages)
 
     def search(self, most: int | None = None) -> Ordering:
-        """Raises OutOfTime; or GaveUp after an effort of `most`.
+        """Run the search. Raises OutOfTime, or GaveUp after an effort of `most`.
 
-        Effort is about how many operations were looked at.  It is counted, not timed, so that who
-        limits it gets the same on every machine.
+        Effort is roughly the number of operations examined. It is counted rather than timed, so a
+        limit gives the same result on every machine.
         """
         tried = effort = checked = 0
         seen: list[dict[tuple[int, int], list[int]]] = [{} for _ in self.stages]
@@ -269,7 +274,7 @@ class Frontier:
         )
 
     def _settled(self, node: Node) -> Node:
-        """Reads take effect where they fit, and answers pass that need nothing more."""
+        """Linearize every matching read, and advance past responses that are already linearized."""
         stage, state, done, spent, path, before = node
         take, stages = self.steps.take, self.stages
         while stage < len(stages):
@@ -293,7 +298,7 @@ class Frontier:
             raise OutOfTime
 
     def _next(self, node: Node) -> Iterator[Node]:
-        """One more operation takes effect; what is most likely to lead on comes first."""
+        """Yield the configurations with one more operation linearized, most promising first."""
         stage, state, done, spent, path, origin = node
         take, now = self.steps.take, self.stages[stage].op.responded or 0
         hidden = [one for one in self.stages[stage].hidden if not done & one.bit]
@@ -326,9 +331,9 @@ class Frontier:
                     break
 
     def _stages(self, history: History) -> list[Stage]:
-        """One for each answer, in the order of time; at one position calls come before answers.
+        """Return one stage per response, in time order. At equal positions, invocations go first.
 
-        Raises TooMuch if too many operations are open at once.
+        Raises TooMuch if too many operations are pending at once.
         """
         events = sorted(
             [(op.responded, 1, i) for i, op in enumerate(history) if op.responded is not None]
@@ -365,7 +370,7 @@ class Frontier:
         return Open(bit, *self.steps.kind(call, op.result), op, pure, hidden)
 
     def _endless(self, operations: list[Operation]) -> tuple[Endless, ...]:
-        """Those of unknown outcome, equal ones together."""
+        """Group identical operations of unknown outcome."""
         groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
         ends = [stage.op.responded or 0 for stage in self.stages]
         since = 0
@@ -377,8 +382,7 @@ class Frontier:
 
 
 class _Row:
-    """Open operations, whoever must answer first first.  The tuple of them is shared by all stages
-    between which nothing changes."""
+    """Pending operations in order of response. Stages share the tuple while it is unchanged."""
 
     def __init__(self) -> None:
         self._open: list[Open] = []
@@ -389,7 +393,7 @@ class _Row:
         self._all = None
 
     def remove(self, one: Open) -> int:
-        """The first one of all goes, as it has its answer.  How many there were?"""
+        """Remove an operation that has responded, and return the previous length."""
         count = len(self._open)
         self._open.remove(one)
         self._all = None
@@ -406,7 +410,7 @@ def _due(one: Open) -> int:
 
 
 def _rows(one: Open, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
-    """Those in which it stands, of the pure, the hidden and those that change something."""
+    """Yield the rows (read-only, hidden, state-changing) that the operation belongs to."""
     pures, hidden, changers = rows
     yield pures if one.pure else changers
     if one.hidden:
@@ -414,7 +418,7 @@ def _rows(one: Open, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
 
 
 def unwound(path: Path) -> list[Operation]:
-    """The operations of a path, first one first."""
+    """Return the operations of a path, first to last."""
     order = []
     while path is not None:
         path, op = path
@@ -423,7 +427,7 @@ def unwound(path: Path) -> list[Operation]:
 
 
 def _all(some: Iterable[Open], done: int, path: Path) -> tuple[int, Path]:
-    """Those of them that are not done yet are done now."""
+    """Linearize those of the operations that are not linearized yet."""
     for one in some:
         if not done & one.bit:
             done, path = done | one.bit, (path, one.op)
@@ -431,12 +435,12 @@ def _all(some: Iterable[Open], done: int, path: Path) -> tuple[int, Path]:
 
 
 def _idle(obj: Sequential[Any], op: Operation) -> bool:
-    """It changes nothing, and says nothing."""
+    """Return whether the operation is read-only and has no known result."""
     return op.result is UNKNOWN and obj.pure(op.call, UNKNOWN)
 
 
 def _less(spent: list[int], now: int) -> bool:
-    """Have we been here with no more spent?  If not, we have now."""
+    """Return whether a visit with a subset of `now` dominates this one; if not, record it."""
     if any(less & ~now == 0 for less in spent):
         return True
     spent[:] = [more for more in spent if now & ~more]

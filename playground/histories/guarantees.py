@@ -1,4 +1,4 @@
-"""All that a history can be asked for, by name: from linearizable to the weakest guarantees."""
+"""The consistency guarantees that a history can be checked against, by name."""
 
 from __future__ import annotations
 
@@ -18,10 +18,12 @@ Judge = Callable[[History, Sequential[Any], float], Judgement]
 
 @dataclass(frozen=True)
 class Guarantee:
-    """judge    decides it
-    meaning  in words, as in "this history is ..."
-    most     operations that it can judge, unless they are linearizable
-    weaker   does it hold for all that is linearizable?
+    """A consistency guarantee.
+
+    judge    its checker
+    meaning  the words that complete "this history is ..."
+    most     the maximum number of operations in a history that is not linearizable
+    weaker   whether linearizability implies it
     """
 
     judge: Judge
@@ -31,7 +33,7 @@ class Guarantee:
 
 
 def _of_register(check: Callable[..., Judgement], timed: bool = False) -> Judge:
-    """A check that knows reads and writes only."""
+    """Wrap a checker that supports only reads and writes."""
 
     def judge(history: History, obj: Sequential[Any], seconds: float) -> Judgement:
         if isinstance(obj, Keyed):
@@ -77,9 +79,9 @@ GUARANTEES = {
 
 
 def judged(name: str, history: History, obj: Sequential[Any], seconds: float) -> Judgement:
-    """Does the history keep this guarantee?  Raises BadHistory if that can't be asked of it.
+    """Check a history against a named guarantee. Raises BadHistory if it does not apply.
 
-    What is linearizable keeps all weaker ones, and is mostly decided much faster.
+    Linearizability is tried first: it implies the weaker guarantees and is usually much faster.
     """
     guarantee, began = GUARANTEES[name], monotonic()
     if name == "linearizable":
@@ -88,7 +90,7 @@ def judged(name: str, history: History, obj: Sequential[Any], seconds: float) ->
         return Judgement(True)
     if len(history) > guarantee.most:
         raise BadHistory(
-            f"a history that is not linearizable can be judged as {name} up to {guarantee.most:,} "
-            f"operations, and this one has {len(history):,}"
+            f"the {name} check handles up to {guarantee.most:,} operations if the history is not "
+            f"linearizable, and this one has {len(history):,}"
         )
     return guarantee.judge(history, obj, max(seconds - (monotonic() - began), 0.001))

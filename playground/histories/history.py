@@ -1,10 +1,10 @@
-"""Histories: operations of clients as intervals of time.
+"""Histories: client operations as time intervals.
 
-An operation begins with its call and ends with its answer.  In between it takes effect, at a moment
-that nobody sees.  Two operations are ordered only if one had its answer before the other was
-called; else they are concurrent.
+An operation begins with its invocation, ends with its response, and takes effect at an unknown
+instant in between. One operation precedes another if it responds before the other is invoked;
+otherwise they are concurrent.
 
-Source  Herlihy and Wing, Linearizability (1990), section 2; Jepsen's words for outcomes.
+Source  Herlihy and Wing, Linearizability (1990), section 2; the outcomes are named as in Jepsen.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ Outcome = Literal["ok", "fail", "info"]
 
 
 class Unknown:
-    """What an operation answered when nobody knows: it agrees with every answer."""
+    """The type of an unknown result, which matches any result."""
 
     def __repr__(self) -> str:
         return "unknown"
@@ -30,11 +30,11 @@ UNKNOWN: Final = Unknown()
 
 READS = frozenset({"read", "r"})
 WRITES = frozenset({"write", "w"})
-"""What the parts of a transaction are called."""
+"""The names of the reads and writes inside a transaction."""
 
 
 class Invocation(NamedTuple):
-    """What is asked of an object: `write` with 3.  Keys are names of independent objects."""
+    """A call to an object, such as `write` with 3. Different keys name independent objects."""
 
     f: str
     value: Hashable = None
@@ -45,13 +45,13 @@ class Invocation(NamedTuple):
 class Operation:
     """One operation of one process.
 
-    value      what was passed to it, None if nothing
-    result     what it answered, UNKNOWN if that is not known, or says nothing
+    value      its argument, or None
+    result     its result; UNKNOWN if that is not known or carries no information
     outcome    "ok": it took effect between `invoked` and `responded`; "fail": it never took effect;
                "info": it takes effect at any time after `invoked`, or never
-    invoked    position of its call in the history
-    responded  position of its answer, None if there was none (always so for "info")
-    key        the object that it is about, None if there is only one
+    invoked    the position of its invocation in the history
+    responded  the position of its response; None if there was none, as always for "info"
+    key        the object that it operates on; None if there is only one
     """
 
     process: Hashable
@@ -65,16 +65,16 @@ class Operation:
 
     def __post_init__(self) -> None:
         if (self.responded is None) != (self.outcome == "info"):
-            raise ValueError(f"an operation with outcome {self.outcome!r} and this answer: {self}")
+            raise ValueError(f"the response does not fit the outcome {self.outcome!r}: {self}")
         if self.responded is not None and self.responded < self.invoked:
-            raise ValueError(f"an operation that is answered before it is called: {self}")
+            raise ValueError(f"the response precedes the invocation: {self}")
 
     @property
     def call(self) -> Invocation:
         return Invocation(self.f, self.value, self.key)
 
     def before(self, other: Operation) -> bool:
-        """Had this one ended when the other began?"""
+        """Return whether this operation ended before the other began."""
         return self.responded is not None and self.responded < other.invoked
 
     def concurrent(self, other: Operation) -> bool:
@@ -86,10 +86,10 @@ History = Sequence[Operation]
 
 @dataclass(frozen=True)
 class Judgement:
-    """What a checker says of a history: true, false, or not known (`holds` is None).
+    """A checker's verdict on a history: true, false or unknown (`holds` is None).
 
-    clash       one sentence about why it is false, or why it is not known
-    operations  those that the sentence is about
+    clash       one sentence that explains a false or unknown verdict
+    operations  the operations that the sentence mentions
     """
 
     holds: bool | None
@@ -101,10 +101,10 @@ class Judgement:
 
 
 class Recorder:
-    """Puts calls and answers together, as they come.  Positions count them from 0, unless given.
+    """A builder that pairs invocations with responses. Positions count from 0 unless given.
 
-    A process waits for its answer before it asks again; only after an unknown outcome it goes on
-    while the old operation may still take effect.
+    A process waits for a response before its next invocation, except after an unknown outcome: then
+    it continues while the old operation may still take effect.
     """
 
     def __init__(self) -> None:
@@ -120,10 +120,10 @@ class Recorder:
         key: Hashable = None,
         at: int | None = None,
     ) -> None:
-        """Raises BadHistory if the process still waits for an answer."""
+        """Record an invocation. Raises BadHistory if the process has a pending operation."""
         if process in self._open:
             raise BadHistory(
-                f"{named(process)} calls {f}, but its {self.pending(process).f} is still open"
+                f"{named(process)} calls {f}, but its {self.pending(process).f} is still pending"
             )
         self._open[process] = len(self._operations)
         self._operations.append(
@@ -131,31 +131,31 @@ class Recorder:
         )
 
     def pending(self, process: Hashable) -> Operation:
-        """The operation of the process that has no answer yet.  Raises BadHistory without one."""
+        """Return the process's pending operation. Raises BadHistory if there is none."""
         try:
             return self._operations[self._open[process]]
         except KeyError:
-            raise BadHistory(f"{named(process)} gets an answer, but has called nothing") from None
+            raise BadHistory(f"{named(process)} gets a response, but has no pending call") from None
 
     def ok(self, process: Hashable, result: Any = UNKNOWN, at: int | None = None) -> None:
-        """It took effect, and answered `result`."""
+        """Record that the pending operation took effect and returned `result`."""
         self._close(process, outcome="ok", result=result, responded=self._position(at))
 
     def fail(self, process: Hashable, at: int | None = None) -> None:
-        """It did not take effect, and never will."""
+        """Record that the pending operation did not take effect and never will."""
         self._close(process, outcome="fail", responded=self._position(at))
 
     def info(self, process: Hashable, at: int | None = None) -> None:
-        """Nobody knows, and the process asks no more about it."""
+        """Record that the pending operation was abandoned with an unknown outcome."""
         self._position(at)
         self._close(process)
 
     def history(self) -> tuple[Operation, ...]:
-        """All operations so far in the order of their calls; what is open may yet take effect."""
+        """Return all operations in order of invocation. Pending ones have an unknown outcome."""
         return tuple(self._operations)
 
     def amend(self, process: Hashable, value: Hashable) -> None:
-        """The value of its open operation became known with the answer only."""
+        """Set the pending operation's argument, if only its response reveals it."""
         operation = self.pending(process)
         self._operations[self._open[process]] = replace(operation, value=value)
 
@@ -170,7 +170,7 @@ class Recorder:
 
 
 def until(history: History, position: int) -> tuple[Operation, ...]:
-    """The history as it was known at a position: what had no answer yet is of unknown outcome."""
+    """Return the prefix up to a position. Operations pending there get an unknown outcome."""
     return tuple(
         op
         if op.responded is not None and op.responded <= position
@@ -181,7 +181,7 @@ def until(history: History, position: int) -> tuple[Operation, ...]:
 
 
 def by_key(history: History) -> dict[Hashable, tuple[Operation, ...]]:
-    """The operations on each object, in the order in which the objects are first called."""
+    """Group the operations by key, in order of first use."""
     parts: dict[Hashable, list[Operation]] = {}
     for op in history:
         parts.setdefault(op.key, []).append(op)
@@ -189,7 +189,7 @@ def by_key(history: History) -> dict[Hashable, tuple[Operation, ...]]:
 
 
 def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
-    """What each process did, in its own order; what never took effect is left out."""
+    """Group the operations by process in program order, omitting failed ones."""
     parts: dict[Hashable, list[Operation]] = {}
     for op in sorted(history, key=lambda op: op.invoked):
         if op.outcome != "fail":
@@ -197,32 +197,32 @@ def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
     return {process: tuple(part) for process, part in parts.items()}
 
 
-# ---- in words
+# ---- formatting
 
 
 def named(process: Hashable) -> str:
-    """ "process 3", or the name of a node as it is."""
+    """Format a process as "process 3", or return a node's name unchanged."""
     return f"process {process}" if isinstance(process, int) else str(process)
 
 
 def said(value: Any) -> str:
-    """A value for people; long ones by their ends, which is where they differ."""
+    """Format a value. A long one is shortened in the middle, since values differ at their ends."""
     words = "nothing" if value is None else repr(value) if value is UNKNOWN else text(value)
     return words if len(words) <= 60 else f"{words[:20]} ... {words[-36:]}"
 
 
 def told(op: Operation) -> str:
-    """ "process 3 read 2": what was done, and what came of it, as far as it is known."""
+    """Describe an operation and its result, if known, as in "process 3 read 2"."""
     return f"{named(op.process)} {_deed(op)}"
 
 
 def _deed(op: Operation) -> str:
     key = "" if op.key is None else said(op.key)
-    of, to = f" of {key}" * bool(key), f" to {key}" * bool(key)
+    of, to, source = (f" {word} {key}" * bool(key) for word in ("of", "to", "from"))
     known = op.result is not UNKNOWN
     match op.f, op.value:
         case (("read" | "get"), _):
-            return f"read {said(op.result)}{of}" if known else f"wanted to read {key}".rstrip()
+            return f"read {said(op.result)}{source}" if known else f"tried to read {key}".rstrip()
         case (("write" | "put"), value):
             return f"{_done(op, 'wrote', 'write')} {said(value)}{to}"
         case "append", value:
@@ -241,7 +241,8 @@ def _deed(op: Operation) -> str:
             got = op.result if value is None else value
             if op.outcome == "ok" and got is None:
                 return f"found the queue{of} empty"
-            return f"dequeued {said(got)}{of}" if op.outcome == "ok" else f"wanted to dequeue{of}"
+            done = f"dequeued {said(got)}" if op.outcome == "ok" else "tried to dequeue"
+            return done + source
         case "txn", ((_, _, _), *_):
             return f"{_parts(op)} in one step"
         case f, value:
@@ -251,7 +252,7 @@ def _deed(op: Operation) -> str:
 
 
 def _parts(op: Operation) -> str:
-    """ "read 1 of x, and wrote 2 to y": what a transaction did, as far as it is known."""
+    """Describe a transaction as far as it is known, as in "read 1 from x, and wrote 2 to y"."""
     asked: Any = op.value
     results = op.result if op.result is not UNKNOWN else (UNKNOWN,) * len(asked)
     write = "wrote" if op.outcome == "ok" else "write"
@@ -262,16 +263,16 @@ def _parts(op: Operation) -> str:
         elif result is UNKNOWN:
             parts.append(f"read {said(key)}")
         else:
-            parts.append(f"read {said(result)} of {said(key)}")
-    return f"{'wanted to ' * (op.outcome != 'ok')}{_joined(parts)}"
+            parts.append(f"read {said(result)} from {said(key)}")
+    return f"{'tried to ' * (op.outcome != 'ok')}{_joined(parts)}"
 
 
 def _done(op: Operation, past: str, verb: str) -> str:
-    return past if op.outcome == "ok" else f"wanted to {verb}"
+    return past if op.outcome == "ok" else f"tried to {verb}"
 
 
 def listed(operations: Iterable[Operation]) -> str:
-    """ "process 1 wrote 2, and process 2 read 1"."""
+    """Describe several operations, as in "process 1 wrote 2, and process 2 read 1"."""
     return _joined([told(op) for op in operations])
 
 

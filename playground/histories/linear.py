@@ -1,7 +1,7 @@
-"""Linearizable: every operation seems to take effect at one moment between its call and its answer.
+"""Linearizability: each operation appears to take effect between its invocation and response.
 
-Linearizability is local (a history is linearizable if each object's part of it is), so each key is
-judged alone; and a history that is not linearizable has a shortest beginning that is not.
+Linearizability is local (a history is linearizable if each object's subhistory is), so each key is
+checked separately. A violation is reported with the shortest prefix that is not linearizable.
 """
 
 from __future__ import annotations
@@ -28,15 +28,14 @@ from playground.histories.objects import Sequential
 
 @dataclass(frozen=True)
 class Linearity(Judgement):
-    """What `linearizable` says.
+    """The result of `linearizable`.
 
-    order     if it holds: all operations that took effect, in an order that explains all answers
-              (key by key)
-    prefix    if not: the shortest beginning that is not linearizable, of the operations on one key;
-              what had no answer yet is of outcome "info"; the one that clashes is the last
-    shortest  if not: is the prefix known to be the shortest one, or was there no time to find out?
-    possible  if not: the states in which the object could be when it should have answered so
-    tried     how many configurations were looked at
+    order     if it holds, a linearization of the operations that took effect, key by key
+    prefix    if not, the shortest non-linearizable prefix of the operations on one key; pending
+              operations have the outcome "info", and the offending operation is last
+    shortest  whether the prefix is known to be the shortest; false if time ran out
+    possible  the states that the object could have had at the offending response
+    tried     the number of configurations visited
     """
 
     order: tuple[Operation, ...] = ()
@@ -47,10 +46,10 @@ class Linearity(Judgement):
 
 
 def linearizable(history: History, obj: Sequential[Any], seconds: float | None = None) -> Linearity:
-    """Is there an order of all operations that explains all answers, and keeps the order in time?
+    """Check whether some order of all operations explains all results and respects real time.
 
-    obj      one such object for each key
-    seconds  give up after so many; the judgement is then not known
+    obj      the sequential specification of each key
+    seconds  the time limit, after which the verdict is unknown
     """
     deadline = None if seconds is None else monotonic() + seconds
     order: list[Operation] = []
@@ -77,15 +76,14 @@ def linearizable(history: History, obj: Sequential[Any], seconds: float | None =
 
 
 def _parts(history: History, obj: Sequential[Any]) -> Iterator[tuple[Sequential[Any], History]]:
-    """What can be judged alone, each with its object."""
+    """Yield the independent subhistories, each with its object."""
     for key, part in by_key(history).items():
         yield from obj.at(key).parts(part)
 
 
 @dataclass(frozen=True)
 class _Prefix:
-    """A beginning that can't be explained, up to the answer at position `end`; the shortest one, as
-    far as that is known."""
+    """The shortest known non-linearizable prefix. It ends with the response at position `end`."""
 
     obj: Sequential[Any]
     operations: tuple[Operation, ...]
@@ -98,10 +96,10 @@ class _Prefix:
 
 
 def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> Ordering:
-    """Can the history be explained?  Raises OutOfTime.
+    """Decide whether the history is linearizable. Raises OutOfTime.
 
-    What is of unknown outcome makes a refutation expensive, so after a fair try we ask whether it
-    would be impossible even if all that could happen several times.
+    Operations of unknown outcome make refutation expensive, so after a bounded attempt this tries
+    to refute the over-approximation in which they may take effect repeatedly.
     """
     outlook = obj.outlook(history)
     if outlook.strange != NEVER:
@@ -117,19 +115,19 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
 
 
 FAIR = 3
-"""So many configurations for each answer are worth the effort, before another way is tried."""
+"""The number of configurations per response to try before switching strategy."""
 
 PATIENCE = 30_000
-"""The effort to explain what is known to be wrong, beside some passes over the history."""
+"""The effort to spend on explaining a violation, in addition to a few passes over the history."""
 
 
 def _shortest(
     history: History, obj: Sequential[Any], deadline: float | None, found: Ordering
 ) -> _Prefix:
-    """The shortest beginning that can't be explained.
+    """Find the shortest non-linearizable prefix.
 
-    Whatever follows a beginning that can't be explained does not help.  So we bisect; but
-    the first guess is good, and the right answer mostly close behind it.
+    Every extension of such a prefix is non-linearizable too, so bisection applies. The first guess
+    is usually close, so the search gallops from there.
     """
     ends = sorted({op.responded for op in history if op.responded is not None})
     best = _Prefix(obj, tuple(history), ends[-1])
@@ -156,8 +154,9 @@ def _shortest(
 def _without_outlook(
     history: History, obj: Sequential[Any], deadline: float | None
 ) -> Ordering | None:
-    """How far a search comes that does not know later answers: mostly as far as can be explained.
-    None if that takes too long to tell."""
+    """Search without lookahead, which usually gets exactly as far as the history is linearizable.
+    Return None if that takes too long.
+    """
     plain = Frontier(history, obj, deadline, Lookahead())
     try:
         return plain.search(PATIENCE + FAIR * plain.least)
@@ -181,10 +180,10 @@ def _refuted(prefix: _Prefix, tried: int, deadline: float | None) -> Linearity:
 
 
 def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
-    """In which states the object could be at the clash; None if that takes too long to tell.
+    """Find the states that the object could have at the violation; None if that takes too long.
 
-    Told exactly if the history is short; else as far as other answers show states; else all that
-    could be if what may have happened could have happened several times.
+    The result is exact for a short history. The fallbacks are the states that other responses
+    observe, and then the over-approximation that reuses operations of unknown outcome.
     """
     obj, ops, clash, plain = prefix.obj, prefix.operations, prefix.clash, Lookahead()
     others = obj.outlook([op for op in ops if op is not clash])
@@ -201,23 +200,24 @@ def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
 def _sentence(prefix: _Prefix, found: Ordering | None) -> str:
     obj, clash = prefix.obj, prefix.clash
     if clash.outcome == "fail":
-        return f"{told(clash)}, and did not; but other answers can only be explained if it did"
+        return f"{told(clash)} and failed, but other results require that it took effect"
     strange = obj.outlook(prefix.operations).strange == prefix.end
     if not found or (strange and not found.states):
-        return f"{told(clash)}, which {f'nobody had {obj.put}' if strange else 'no order explains'}"
+        why = f"was never {obj.put}" if strange else "no linearization explains"
+        return f"{told(clash)}, which {why}"
     could = _could(clash, obj, found)
     if strange:
-        return f"{told(clash)}, which nobody had {obj.put}: {could}"
+        return f"{told(clash)}, which was never {obj.put}: {could}"
     return f"{told(clash)}, but {could} then"
 
 
 def _could(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
-    """ "the register could only hold 2 or 3"."""
+    """Describe the possible states, as in "the register could only hold 2 or 3"."""
     it = "it" if clash.key is not None else f"the {obj.name}"
     choice = sorted(map(obj.words, found.states))
     if len(choice) > 6:
         choice[6:] = [f"one of {len(choice) - 6} other values"]
     if found.unshown:
-        choice.append("what nobody has read")
+        choice.append("a value that was never read")
     *most, last = choice
     return f"{it} could only {obj.verb} {', '.join(most)}{' or ' * bool(most)}{last}"

@@ -1,11 +1,10 @@
-"""What the answers of a history show of an object, and what they demand of it.
+"""Pruning for the linearizability search, derived from all responses of a history.
 
-A state is *shown* if an answer can tell it from those that are not; all others are one state.
+A state is *shown* (observable) if some response can distinguish it; all other states are merged.
 
-If only one operation can have written what a later read answers, then that operation may take
-effect only where it leads there, and what it wrote must stay until the read is called.  A step that
-breaks this is a dead end.  In histories whose values are all different this leaves hardly anything
-to search.
+If only one operation can have written the value that a later read returns, that operation may be
+linearized only where it leads to the value, and the value must persist until the read is invoked. A
+step that contradicts this is a dead end. If all values are distinct, almost no search remains.
 """
 
 from __future__ import annotations
@@ -24,16 +23,16 @@ NEVER = -1
 
 @dataclass(frozen=True)
 class Lookahead:
-    """The knowledge that comes from all answers of a history.
+    """The constraints that the responses of a history impose.
 
-    shown      can an answer tell this state from those that are not shown?
-    hidden     does this call lead from every state to one that is not shown, and would nobody miss
-               it?  (From a state that is not shown nothing can be done that can't be done from all
-               others, as long as some such call is open.)
-    rules_out  (state, call, state after): the position of the last call that can't get its answer
-               after this step, NEVER if there is none
-    strange    the position of the first answer that comes out of thin air: no operation that was
-               called before can have caused it; NEVER if there is none
+    shown      whether a response can distinguish this state from the unobserved ones
+    hidden     whether this call leads from every state to an unobserved one, and no response
+               depends on it. (While such a call is pending, anything possible from an unobserved
+               state is possible from every other state.)
+    rules_out  (state, call, next state) -> the position of the last invocation whose result this
+               step makes impossible, or NEVER
+    strange    the position of the first out-of-thin-air response, which no earlier invocation can
+               have caused, or NEVER
     """
 
     shown: Callable[[Any], bool] = lambda state: True
@@ -46,7 +45,7 @@ class Lookahead:
 
 
 def of_values(history: History, initial: Hashable) -> Lookahead:
-    """A value is shown if somebody reads it, or a compare-and-set waits for it."""
+    """Derive a register's lookahead. A value is observable if a read or compare-and-set uses it."""
     compared = {op.value[0] for op in history if op.f == "cas" and isinstance(op.value, tuple)}
     written = Counter(map(_written, filter(_writes, history)))
     written[initial] += 1
@@ -62,11 +61,11 @@ def of_values(history: History, initial: Hashable) -> Lookahead:
     shown = frozenset(compared | last.keys())
 
     def hidden(call: Invocation) -> bool:
-        """A failed compare-and-set could miss a value that is not the one it waits for."""
+        """A compare-and-set that fails may depend on any write, so then none is hidden."""
         return call.f == "write" and call.value not in shown and not compared
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
-        """A value that only one operation can have written stays until it was read."""
+        """A value that only one operation can have written must persist until it is read."""
         return last.get(state, NEVER) if state != after and written[state] == 1 else NEVER
 
     return Lookahead(shown.__contains__, hidden, rules_out, min(strange, default=NEVER))
@@ -87,21 +86,21 @@ def _answered(history: History, f: str) -> Iterator[Operation]:
     return (op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN)
 
 
-# ---- texts that grow
+# ---- appendable strings
 
 
 class ReadResult(NamedTuple):
-    """A text that was read: when for the last time, and of which pieces it is made."""
+    """A string that was read, with its last read's invocation and the pieces it consists of."""
 
     called: int
     text: str
-    ways: int  # to make it: 0, 1 or 2 for more
-    pieces: tuple[str, ...]  # if there is one way
-    ends: frozenset[int]  # of the pieces
+    ways: int  # the number of decompositions, capped at 2
+    pieces: tuple[str, ...]  # if the decomposition is unique
+    ends: frozenset[int]  # the end offsets of the pieces
 
 
 def of_texts(history: History, initial: Hashable) -> Lookahead:
-    """A text is shown if an answer begins with it: whatever is appended to another is not."""
+    """Derive a string's lookahead. A string is observable if it is a prefix of a read result."""
     called: dict[str, int] = {}
     for op in _answered(history, "get"):
         called[str(op.result)] = max(called.get(str(op.result), NEVER), op.invoked)
@@ -125,7 +124,9 @@ def of_texts(history: History, initial: Hashable) -> Lookahead:
     made = {answer.text for answer in answers if answer.ways}
     strange = (op.responded for op in _answered(history, "get") if str(op.result) not in made)
     rules_out = Lookahead.rules_out
-    if not any(op.f == "put" and op.value == "" for op in history):  # else it began at any time
+    if not any(
+        op.f == "put" and op.value == "" for op in history
+    ):  # else it may restart at any time
         rules_out = _growth(written, str(initial), [a for a in answers if a.ways == 1])
     return Lookahead(shown, hidden, rules_out, min((s or 0 for s in strange), default=NEVER))
 
@@ -133,7 +134,7 @@ def of_texts(history: History, initial: Hashable) -> Lookahead:
 def _growth(
     written: Counter[str], begin: str, answers: list[ReadResult]
 ) -> Callable[[Any, Invocation, Any], int]:
-    """A text that was read tells in which order its pieces came, if they are all different."""
+    """Build `rules_out` from the reads, which reveal the order of appends with distinct values."""
     written[begin] += 1
     parts: dict[str, list[ReadResult]] = defaultdict(list)
     for answer in answers:
@@ -142,7 +143,7 @@ def _growth(
     grown: dict[str, list[ReadResult]] = {}
 
     def growing(here: str) -> list[ReadResult]:
-        """Answers that can only grow from what is there now."""
+        """Return the read results that can only be reached by appending to `here`."""
         if here not in grown:
             grown[here] = [
                 a
@@ -162,18 +163,18 @@ def _growth(
 
 
 class _Puzzle:
-    """Of which pieces is a text made?  Texts that begin alike are solved quickly one by one."""
+    """Decomposes strings into written pieces, reusing work on the previous string's prefix."""
 
     def __init__(self, pieces: frozenset[str], begin: str) -> None:
         self.pieces = pieces
         self.begin = begin
         self.lengths = sorted(set(map(len, pieces)))
         self.text = ""
-        self.ways = [1]  # to make text[:i]: 0, 1 or 2 for more
-        self.last = [0]  # length of its last piece, if there is one way
+        self.ways = [1]  # decompositions of text[:i], capped at 2
+        self.last = [0]  # the length of the last piece, if unique
 
     def solve(self, text: str) -> tuple[int, tuple[str, ...], frozenset[int]]:
-        """The number of ways; the pieces, and where they end, if there is one way."""
+        """Return the number of decompositions and, if it is 1, the pieces and their end offsets."""
         self._keep(text)
         for end in range(len(self.ways), len(text) + 1):
             fits = [n for n in self.lengths if n <= end and text[end - n : end] in self.pieces]
@@ -193,7 +194,7 @@ class _Puzzle:
         return 1, tuple(reversed(found)), frozenset(ends)
 
     def _keep(self, text: str) -> None:
-        """What is known of the text before, as far as it is the same."""
+        """Keep the results for the prefix that `text` shares with the previous string."""
         same = min(len(text), len(self.text))
         if text[:same] != self.text[:same]:
             same = next(i for i in range(same) if text[i] != self.text[i])

@@ -1,10 +1,9 @@
-"""Sequential objects: what an object does if its operations come one after the other.
+"""Sequential specifications: the behaviour of an object whose operations do not overlap.
 
-`apply(state, call) -> (state, result)` is all there is; states are immutable and hashable.  Each
-object can also tell what makes judging fast: which operations never change it, and what the answers
-of a history show of it.
+A specification is `apply(state, call) -> (state, result)` over immutable, hashable states. Optional
+methods speed up checking: they identify read-only operations and derive a lookahead.
 
-Source  The sheet, section 1.4; for recorded histories the models of Knossos and Porcupine.
+Source  The models of Knossos and Porcupine.
 """
 
 from __future__ import annotations
@@ -32,49 +31,49 @@ S = TypeVar("S", bound=Hashable)
 
 @dataclass(frozen=True)
 class Sequential(Generic[S]):
-    """An object, with the state in which it starts."""
+    """The sequential specification of an object, with its initial state."""
 
     initial: S
     name: ClassVar[str]
     calls: ClassVar[tuple[str, ...]]
     verb: ClassVar[str] = "hold"
     put: ClassVar[str] = "written"
-    """How values get into it."""
+    """The past participle that describes adding a value, for messages."""
 
     def apply(self, state: S, call: Invocation) -> tuple[S, Any]:
-        """The state after the call, and its answer.  None as an answer: done, nothing to say."""
+        """Return the next state and the result, which is None for a call that returns nothing."""
         raise NotImplementedError
 
     def agrees(self, answer: Any, result: Any) -> bool:
-        """Can an operation that answers `answer` have been seen to answer `result`?"""
+        """Return whether the recorded `result` matches the specification's `answer`."""
         return result is UNKNOWN or answer == result
 
     def pure(self, call: Invocation, result: Any) -> bool:
-        """Does it leave every state as it is in which it gives this result?"""
+        """Return whether the call leaves unchanged every state in which it has this result."""
         return False
 
     def outlook(self, history: History) -> Lookahead:
-        """What the answers of this history show of it: see `lookahead`."""
+        """Return the pruning that this history's responses allow; see `lookahead`."""
         return Lookahead()
 
     def at(self, key: Hashable) -> Sequential[Any]:
-        """The object under this key."""
+        """Return the specification of one key."""
         return self
 
     def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
-        """Parts of a history of this object that can be judged alone."""
+        """Split a history into subhistories that can be checked independently."""
         return ((self, history),)
 
     def needed(self, op: Operation) -> S | None:
-        """A state in which the operation would answer as it did, if that is easy to tell."""
+        """Return a state in which the operation has its recorded result, if one is easy to find."""
         return None
 
     def value(self, state: S) -> Hashable:
-        """What it holds in this state."""
+        """Return the value that a state represents."""
         return state
 
     def words(self, state: S) -> str:
-        """What it holds, or is (`verb`), in this state."""
+        """Describe a state, in words that follow `verb`."""
         return said(self.value(state))
 
     def unknown_call(self, call: Invocation) -> BadHistory:
@@ -83,7 +82,7 @@ class Sequential(Generic[S]):
 
 @dataclass(frozen=True)
 class Register(Sequential[Hashable]):
-    """read, write v."""
+    """A register: `read` and `write v`."""
 
     initial: Hashable = None
     name = "register"
@@ -109,7 +108,9 @@ class Register(Sequential[Hashable]):
 
 @dataclass(frozen=True)
 class CasRegister(Register):
-    """read, write v, and cas (old, new): it writes new if it holds old, and says whether it did."""
+    """A register with `cas (old, new)`, which writes new if it holds old and returns whether it
+    did.
+    """
 
     name = "cas-register"
     calls = ("read", "write", "cas")
@@ -129,7 +130,7 @@ class CasRegister(Register):
 
 @dataclass(frozen=True)
 class KeyValue(Sequential[Hashable]):
-    """get, put v, append v, of one key; `Keyed` makes a store of them.  A missing key holds ""."""
+    """One key of a store: `get`, `put v` and `append v`. It starts as "". See `Keyed`."""
 
     initial: Hashable = ""
     name = "kv"
@@ -157,10 +158,10 @@ class KeyValue(Sequential[Hashable]):
 
 @dataclass(frozen=True)
 class MultiRegister(Sequential[Map[Hashable, Hashable]]):
-    """txn ((f, key, value), ...): reads and writes of several registers in one step.
+    """Several registers with atomic transactions: `txn ((f, key, value), ...)`.
 
-    Its answer is the values, in the order of the reads and writes.  `default` is what a register
-    holds that `initial` does not name.
+    The result lists a value for each read and write, in order. Registers that are missing from
+    `initial` hold `default`.
     """
 
     initial: Map[Hashable, Hashable] = Map()
@@ -202,8 +203,9 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
 
 @dataclass(frozen=True)
 class Mutex(Sequential[bool]):
-    """acquire, release: true if it could be done.  Who holds it is not asked, as in Knossos: after
-    a crash a process goes on under another name."""
+    """A lock: `acquire` and `release` return whether they succeeded. As in Knossos the holder is
+    not tracked, because a crashed process continues under another name.
+    """
 
     initial: bool = False
     name = "mutex"
@@ -227,7 +229,7 @@ class Mutex(Sequential[bool]):
 
 @dataclass(frozen=True)
 class OwnedMutex(Sequential[Hashable]):
-    """acquire who, release who: true if it could be done.  The state is who holds it."""
+    """A lock whose state is its holder: `acquire who` and `release who` return their success."""
 
     initial: Hashable = None
     name = "owned-mutex"
@@ -248,9 +250,9 @@ class OwnedMutex(Sequential[Hashable]):
 
 @dataclass(frozen=True)
 class Keyed(Sequential[Map[Hashable, Any]]):
-    """One object of a kind for each key, as a single object.
+    """A store with one object per key, treated as a single object.
 
-    Linearizability can look at each key alone; sequential and causal consistency can't.
+    Linearizability can be checked key by key, but sequential and causal consistency cannot.
     """
 
     initial: Map[Hashable, Any] = Map()
@@ -273,7 +275,7 @@ class Keyed(Sequential[Map[Hashable, Any]]):
 
 
 def keyed(obj: Sequential[Any]) -> Keyed:
-    """A store of such objects, if it is not one already."""
+    """Wrap an object in a `Keyed` store, unless it already is one."""
     return obj if isinstance(obj, Keyed) else Keyed(each=obj)
 
 

@@ -1,13 +1,12 @@
-"""Consistency models that ask for an order of operations, with less respect for time than
-linearizability has.
+"""Consistency models that order operations but, unlike linearizability, ignore real time.
 
-one_copy_serializable   some order of all operations explains all answers
-sequential              ... and keeps the order of each process (Lamport 1979)
-fifo                    for each process some order of all writes explains its own answers, and
-                        keeps the order of each process (PRAM: Lipton and Sandberg 1988)
+one_copy_serializable   some order of all operations explains all results
+sequential              some such order also respects program order (Lamport 1979)
+fifo                    for each process, some order of all writes respects program order and
+                        explains that process's results (PRAM: Lipton and Sandberg 1988)
 
-None of them can be judged key by key, so the object is a store of all keys.  To decide them takes
-exponential time at worst (Gibbons and Korach 1997): they are meant for the histories of lessons.
+None of them is local, so the object is a store of all keys. Deciding them takes exponential time in
+the worst case (Gibbons and Korach 1997); the checkers are meant for the short histories of lessons.
 """
 
 from __future__ import annotations
@@ -36,8 +35,7 @@ Chain = Sequence[Operation]
 
 
 class Budget:
-    """What a judgement may cost: so many seconds, or so many configurations, which gives the same
-    answer on every machine."""
+    """A limit on a check, in seconds or in configurations. The latter is reproducible."""
 
     def __init__(self, seconds: float | None = None, most: int | None = None) -> None:
         self.most = most
@@ -46,7 +44,7 @@ class Budget:
         self.over = f"within {seconds:g} seconds" if seconds else f"after {most} configurations"
 
     def spend(self) -> None:
-        """Raises OutOfTime or GaveUp."""
+        """Count one configuration. Raises OutOfTime or GaveUp when the budget is exhausted."""
         self.tried += 1
         if self.most is not None and self.tried > self.most:
             raise GaveUp
@@ -57,26 +55,26 @@ class Budget:
 def one_copy_serializable(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> Judgement:
-    """Is there one order that explains all answers, whoever asked, and whenever?
+    """Check whether any order of the operations explains all results.
 
-    seconds, most  give up after so much time, or so many configurations; it is then not known
+    seconds, most  limits on time and configurations, after which the verdict is unknown
     """
     chains = [(op,) for op in history if op.outcome != "fail"]
-    return _judged("one order of all operations explains", chains, obj, Budget(seconds, most))
+    return _judged("order of the operations explains", chains, obj, Budget(seconds, most))
 
 
 def sequential(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> Judgement:
-    """Is there one order that explains all answers, and keeps the order of each process?"""
-    what, chains = "one order that keeps that of each process explains", by_process(history)
+    """Check whether an order that respects program order explains all results."""
+    what, chains = "order that respects program order explains", by_process(history)
     return _judged(what, list(chains.values()), obj, Budget(seconds, most))
 
 
 def fifo(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
 ) -> Judgement:
-    """Does each process see the writes of every process in the order in which they were asked?"""
+    """Check whether each process sees every other process's writes in program order."""
     lines, budget = by_process(history), Budget(seconds, most)
     for process, own in lines.items():
         others = (map(_unasked, line) for other, line in lines.items() if other != process)
@@ -97,15 +95,14 @@ def _judged(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Bu
     except (OutOfTime, GaveUp):
         return Judgement(None, f"no answer {budget.over}")
     guilty = _guilty(chains, store, budget)
-    clash = f"not {what} all answers"
+    clash = f"no {what} all results"
     if guilty:
-        clash += f"; but for this one: {told(guilty[0])}"
+        clash += f"; the offending one: {told(guilty[0])}"
     return Judgement(False, clash, guilty)
 
 
 def _guilty(chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> tuple[Operation, ...]:
-    """An answer without which all would be well: the last such, none if there is not one, or if it
-    can't be found in time."""
+    """Return the last operation whose result alone prevents an order, if one is found in time."""
     answers = [op for chain in chains for op in chain if op.result is not UNKNOWN]
     for guilty in sorted(answers, key=lambda op: -op.invoked):
         without = [[_unasked(op) if op is guilty else op for op in chain] for chain in chains]
@@ -131,7 +128,7 @@ class _Node(NamedTuple):
 
 
 class _Task(NamedTuple):
-    """An operation that may take effect once all of `needs` have."""
+    """An operation that may be ordered once all operations in the bit set `needs` are."""
 
     bit: int
     needs: int
@@ -143,10 +140,10 @@ class _Task(NamedTuple):
 def find_order(
     chains: Iterable[Chain], obj: Sequential[Any], budget: Budget | None = None
 ) -> tuple[Operation, ...] | None:
-    """An order of all operations that keeps each chain and explains all answers, or None.
+    """Return an order that respects each chain and explains all results, or None.
 
-    What is of unknown outcome may be left out, and nothing waits for it.  Raises OutOfTime or
-    GaveUp.
+    Operations of unknown outcome may be omitted, and no operation waits for them. Raises OutOfTime
+    or GaveUp.
     """
     steps = StepTable(obj, Lookahead())
     tasks, due = _tasks(chains, steps)
@@ -170,7 +167,7 @@ def find_order(
 
 
 def _settled(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
-    """Reads take effect where they fit: to wait would not help them, nor anybody else."""
+    """Order every read that matches the current state; delaying a read never helps."""
     done, state, path = node
     reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after >= 0]
     while ready := [t for t in reads if not done & t.bit and t.needs & ~done == 0]:
@@ -180,7 +177,7 @@ def _settled(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
 
 
 def _tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task], int]:
-    """In the order of their calls, and the bits of those that can't be left out."""
+    """Return the tasks in order of invocation, and the bit set of the mandatory ones."""
     tasks: list[_Task] = []
     due = 0
     for chain in chains:

@@ -1,12 +1,12 @@
-"""Lamport's three kinds of registers, judged read by read.
+"""Checkers for Lamport's safe, regular and atomic registers.
 
-safe     a read that overlaps no write returns what was written last
-regular  a read returns what was written last before it, or what a write that overlaps it writes
-atomic   linearizable: regular, and never first the new value and then the old one
+safe     a read that overlaps no write returns the last value written
+regular  a read returns the last value written before it, or the value of a concurrent write
+atomic   linearizable: regular, and without new-old inversions
 
-"Written last" is meant for one writer.  With several, a write may count as the last one unless some
-other write lies wholly between it and the read.  A write of unknown outcome overlaps everything
-after its call.
+"The last value" assumes one writer. With several, a write counts as the last unless another write
+lies entirely between it and the read. A write of unknown outcome overlaps everything after its
+invocation.
 
 Source  Lamport, On interprocess communication (1986); several writers as in Shao, Pierce and Welch,
         Multi-writer consistency conditions (2003), the weakest of their definitions.
@@ -35,23 +35,23 @@ from playground.histories.objects import Register
 
 
 def safe(history: History, initial: Hashable = None) -> Judgement:
-    """Does each read that overlaps no write return what was written last?"""
+    """Check that each read that overlaps no write returns the last value written."""
     return _judged(history, initial, _safe)
 
 
 def regular(history: History, initial: Hashable = None) -> Judgement:
-    """Does each read return what was written last, or what a write that overlaps it writes?"""
+    """Check that each read returns the last value written or that of a concurrent write."""
     return _judged(history, initial, _regular)
 
 
 def atomic(history: History, initial: Hashable = None, seconds: float | None = None) -> Linearity:
-    """Does every operation seem to happen at one moment?"""
+    """Check that the history is linearizable."""
     plain = [replace(op, f="read" if looks(op) else "write") for op in history]
     return linearizable(plain, Register(initial), seconds)
 
 
 def looks(op: Operation) -> bool:
-    """Is it a read?  Else it is a write.  Raises BadHistory if it is neither."""
+    """Return True for a read and False for a write. Raises BadHistory for anything else."""
     if op.f in ("read", "get"):
         return True
     if op.f in ("write", "put"):
@@ -88,11 +88,11 @@ ENDLESS = 1 << 62
 
 
 class _Writes:
-    """The writes to one key, prepared for many reads.
+    """An index of the writes to one key.
 
-    ended     when writes ended, in order; `latest` the last call among those up to each of them
-    called    when they were called, in order
-    by_value  for each value the calls that wrote it, in order, and the last end up to each of them
+    ended     the sorted response positions; `latest` is the running maximum of their invocations
+    called    the sorted invocation positions
+    by_value  for each value, its sorted invocations and the running maximum of their responses
     """
 
     def __init__(self, writes: list[Operation]) -> None:
@@ -109,8 +109,9 @@ class _Writes:
             ends.append(max(end, ends[-1]) if ends else end)
 
     def settled(self, read: Operation) -> int:
-        """When the last of the writes was called that had ended before the read; NEVER if none had.
-        What had ended before that is replaced for certain."""
+        """Return the latest invocation of a write that ended before the read, or NEVER. Any write
+        that ended before that position has certainly been overwritten.
+        """
         return self.latest[bisect_left(self.ended, read.invoked)]
 
     def overlap(self, read: Operation) -> bool:
@@ -119,7 +120,7 @@ class _Writes:
         return begun > bisect_left(self.ended, read.invoked)
 
     def may_return(self, read: Operation, settled: int) -> bool:
-        """Does a write of this value overlap the read, or was it one of the last before it?"""
+        """Return whether a write of the read's value overlaps it or is among the last before it."""
         assert read.responded is not None
         calls, ends = self.by_value.get(read.result, ([], []))
         begun = bisect_right(calls, read.responded)
@@ -127,7 +128,7 @@ class _Writes:
 
 
 def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) -> Judgement:
-    """With the values that would have been right: those written last, and while it went on."""
+    """Return a false verdict that lists the values the read was allowed to return."""
     settled = writes.settled(read)
     before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
     overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
@@ -135,4 +136,4 @@ def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) ->
     values = [write.value for write in allowed] + [initial] * (not before)
     expected = " or ".join(dict.fromkeys(map(said, values)))
     why = f": {listed(allowed)}" if allowed else ""
-    return Judgement(False, f"{told(read)}, and had to read {expected}{why}", (*allowed, read))
+    return Judgement(False, f"{told(read)}, but should have read {expected}{why}", (*allowed, read))

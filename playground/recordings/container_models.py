@@ -16,7 +16,7 @@ from playground.values import Map, text
 
 
 class SetModel(HistoryModel):
-    """`:add 3`, and `:read` with all elements, as a set or a list."""
+    """A set: `:add 3`, and `:read`, which returns all elements as a set or a list."""
 
     name = "set"
     calls = ("add", "read")
@@ -26,7 +26,7 @@ class SetModel(HistoryModel):
 
     @cached_property
     def _empty(self) -> GrowingSet:
-        """All sets of a history number their elements alike."""
+        """The empty set, shared so that all sets of a history use the same bit encoding."""
         return GrowingSet()
 
     def argument(self, entry: Entry) -> Hashable:
@@ -49,7 +49,7 @@ def _elements(value: Hashable) -> frozenset[Hashable]:
 
 
 class CounterModel(HistoryModel):
-    """`:add 3`, and `:read` with the sum."""
+    """A counter: `:add 3`, and `:read`, which returns the sum."""
 
     name = "counter"
     calls = ("add", "read")
@@ -73,7 +73,7 @@ def _number(value: Hashable) -> int:
 
 
 class QueueModel(HistoryModel):
-    """`:enqueue 3`, and `:dequeue` with the element, nil if the queue was empty."""
+    """A FIFO queue: `:enqueue 3`, and `:dequeue`, which returns an element or nil."""
 
     name = "queue"
     calls = ("enqueue", "dequeue")
@@ -95,7 +95,7 @@ def _listed(init: Hashable) -> tuple[Hashable, ...]:
 
 
 class UnorderedQueueModel(HistoryModel):
-    """An answer that the queue was empty is checked only if the model is strict."""
+    """An unordered queue. A dequeue that finds it empty is checked only in strict mode."""
 
     name = "unordered-queue"
     calls = ("enqueue", "dequeue")

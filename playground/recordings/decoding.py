@@ -1,4 +1,4 @@
-"""Reads a file of text as people save it: in UTF-8 or UTF-16, with any kind of line end."""
+"""Reads a text file in UTF-8 or UTF-16, with any line ending."""
 
 from __future__ import annotations
 
@@ -10,22 +10,22 @@ from playground.text.encodings import decoded
 from playground.text.errors import BadInput, Place
 
 LARGEST = 100_000_000
-"""Bytes of a file, about 700,000 operations: they need 1.5 GB of memory."""
+"""The maximum file size in bytes: about 700,000 operations, which need 1.5 GB of memory."""
 
 BINARY = {
     b"JEPSEN": "this is a .jepsen file, which only Jepsen reads; give the history.edn beside it",
     b"\x1f\x8b": "this file is compressed; unpack it with gunzip first",
     b"PK\x03\x04": "this file is a zip archive; unpack it first",
 }
-"""Files that are no text, by their first bytes."""
+"""Error messages for binary files, by their magic bytes."""
 
 
 def open_source(path: Path) -> Source:
-    """Its text, with "\\n" at the end of each line; "-" is read from a pipe.  Raises BadInput."""
+    """Read a file, or standard input for "-", and normalise its line endings. Raises BadInput."""
     content = _content(path)
     if len(content) > LARGEST:
         raise BadInput(
-            f"{path} has more than {LARGEST // 1_000_000} MB; judge a part of it, or key by key"
+            f"{path} has more than {LARGEST // 1_000_000} MB; check a part of it, or key by key"
         )
     for begin, sentence in BINARY.items():
         if content.startswith(begin):
@@ -35,7 +35,7 @@ def open_source(path: Path) -> Source:
 
 
 def _content(path: Path) -> bytes:
-    """One byte more than is allowed, at most: a device or a pipe may never end."""
+    """Read at most one byte beyond the limit, since a device or pipe may never end."""
     try:
         if str(path) == "-":
             return sys.stdin.buffer.read(LARGEST + 1)

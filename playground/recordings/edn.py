@@ -1,17 +1,17 @@
-"""A strict reader of EDN, the notation of Clojure's data, that knows where everything stands.
+r"""A strict parser for EDN, Clojure's data notation, that records source positions.
 
-    nil 1 -2.5 0x1f 1/2 "text" \\a :keyword symbol [vector] (list) {:key value} #{set} #tag value
-    ; comment            #_ a form that is left out            , is a blank
+    nil 1 -2.5 0x1f 1/2 "text" \a :keyword symbol [vector] (list) {:key value} #{set} #tag value
+    ; comment            #_ discarded form            commas are whitespace
 
-Values are immutable: vectors and lists are tuples, maps are `Map`, sets are frozensets.  `true` and
-`false` are symbols, because in Python true equals 1, and in EDN it does not.
+Values are immutable: vectors and lists are tuples, maps are `Map`, sets are frozensets. `true` and
+`false` are symbols, because true equals 1 in Python but not in EDN.
 
-Of the libraries that are kept up, edn-format 0.8 tells no places, lets a key stand twice in a map,
-takes true for 1, refuses tags that it does not know, and needs three times as long.
+The maintained library, edn-format 0.8, reports no positions, allows duplicate map keys, confuses
+true with 1, rejects unknown tags and takes three times as long.
 
-Source  The EDN specification (github.com/edn-format/edn), and what Clojure prints beyond it:
-        ratios, hexadecimal numbers, records such as #jepsen.history.Op{...}, and maps with a
-        name space, #:a{:b 1}.
+Source  The EDN specification (github.com/edn-format/edn), plus what Clojure prints beyond it:
+        ratios, hexadecimal numbers, records such as #jepsen.history.Op{...}, and namespaced maps
+        such as #:a{:b 1}.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ from playground.text.numbers import MAX_LENGTH
 from playground.values import Map, text
 
 DEEPEST = 200
-"""How deep forms may be nested: deeper ones would exhaust Python's own stack when hashed."""
+"""The maximum nesting depth. Hashing deeper forms would overflow Python's stack."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -54,7 +54,7 @@ class Symbol:
 
 @dataclass(frozen=True, slots=True, repr=False)
 class TaggedValue:
-    """`#tag value`; what a tag means is the affair of whoever reads it."""
+    """A tagged element, `#tag value`. The caller interprets the tag."""
 
     tag: str
     value: Hashable
@@ -64,7 +64,7 @@ class TaggedValue:
 
 
 class Element(NamedTuple):
-    """A value, where it begins, and the forms in it if it is a vector or a list."""
+    """A parsed value with its offset, and its elements if it is a vector or a list."""
 
     value: Hashable
     at: int
@@ -72,14 +72,14 @@ class Element(NamedTuple):
 
 
 def read(source: Source, begin: int = 0, end: int | None = None) -> list[Element]:
-    """All forms of a text, or of a part of it, one after the other.  Raises BadInput, with the
-    place."""
+    """Parse all forms in a range of the source. Raises BadInput with the position."""
     return _Reader(source).read(begin, len(source.text) if end is None else end)
 
 
 def first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
-    """The first value in a part of a text, None if there is none, and where it ends.  What follows
-    may be anything.  Raises BadInput, with the place."""
+    """Parse the first form in a range, and return its value (or None) and its end offset. The
+    remaining text is ignored. Raises BadInput with the position.
+    """
     return _Reader(source).first(begin, end)
 
 
@@ -120,7 +120,7 @@ _CALLED = {"[": "vector", "(": "list", "{": "map", "#{": "set"}
 
 @dataclass(slots=True)
 class _Frame:
-    """Something that has begun: a bracket, a tag, or `#_`, with what is in it so far."""
+    """An open bracket, tag or `#_`, with the forms read so far."""
 
     sign: str
     at: int
@@ -147,7 +147,7 @@ class _Reader:
         return (found[0].value if found else None), at
 
     def _token(self, at: int, end: int) -> int:
-        """Reads one, and says where it ends."""
+        """Consume one token and return its end offset."""
         token = _TOKEN.match(self.source.text, at, end)
         if token is None:
             raise self._strange(at)
@@ -183,7 +183,7 @@ class _Reader:
         if wanted is None and self.frames:
             raise self.source.bad(f"{frame.sign} needs a form after it, not {sign}", frame.at)
         if wanted is None:
-            raise self.source.bad(f"this {sign} closes nothing", at)
+            raise self.source.bad(f"this {sign} has no opening bracket", at)
         if sign != wanted:
             raise self.source.bad(
                 f"found {sign}, but the {self._called(frame)} of line {self.source.line(frame.at)} "
@@ -194,7 +194,7 @@ class _Reader:
         self._add(Element(self._collection(frame), frame.at, parts))
 
     def _add(self, form: Element) -> None:
-        """It belongs to what has begun last; tags and `#_` end with their form."""
+        """Add a form to the innermost open frame. Tags and `#_` close after one form."""
         while (frame := self.frames[-1]).sign.startswith("#") and frame.sign != "#{":
             self.frames.pop()
             if frame.sign == "#_":
@@ -312,7 +312,7 @@ def _clipped(word: str) -> str:
 
 
 def written(value: Hashable) -> str:
-    """A value as `read` reads it."""
+    """Format a value as EDN; the inverse of `read`."""
     match value:
         case None:
             return "nil"

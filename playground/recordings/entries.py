@@ -1,4 +1,4 @@
-"""The entries of a recorded history: who called what, and who was answered what."""
+"""The entries of a recorded history: invocations and responses."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}"
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A call or its answer.
+    """An invocation or a response.
 
-    at     where it stands in the file
-    time   when it happened, and `index` which one it was, as the file says
-    error  does it tell of an error?
+    at     its offset in the file
+    time   its `:time` as recorded; `index` is its `:index`
+    error  whether it reports an error
     """
 
     process: Hashable
@@ -33,13 +33,13 @@ class Entry:
 
 
 def name(value: Hashable) -> str:
-    """Keywords, symbols and texts by their names alone; ":ok" in JSON, too."""
+    """Return the bare name of a keyword, symbol or string, without any leading colon."""
     if isinstance(value, (Keyword, Symbol)):
         return value.name
     return value.removeprefix(":") if isinstance(value, str) else text(value)
 
 
 def clipped(value: Hashable) -> str:
-    """A value as a message shows it."""
+    """Format a value for an error message, shortened if necessary."""
     words = value if isinstance(value, str) else text(value)
     return words if len(words) <= 60 else f"{words[:60]}..."

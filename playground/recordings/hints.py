@@ -1,4 +1,4 @@
-"""Hints on a recording: a wrong initial state or outcome, and reads that went unchecked."""
+"""Hints about a recording: a wrong initial state or outcome, and reads that went unchecked."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from playground.text.shell import quote
 from playground.values import Map
 
 PATIENCE = 1.0
-"""Seconds for each hint, at most."""
+"""The time limit for each hint, in seconds."""
 
 
 def hints(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
@@ -34,13 +34,13 @@ def _unchecked(recording: Recording) -> Iterator[str]:
 
 
 def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
-    """Sentences about what would make the history linearizable up to the clash, if anything."""
+    """Suggest changes that would make the history linearizable up to the violation."""
     if not isinstance(judged, Linearity) or judged.holds is not False:
         return []
     seconds = min(seconds, PATIENCE)
     try:
         found = [*_failed(recording, judged, seconds)] or [*_initial(recording, judged, seconds)]
-    except BadHistory:  # too large to be judged again
+    except BadHistory:  # too large to be checked again
         found = []
     if recording.untimely:
         found.append(
@@ -48,12 +48,12 @@ def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[st
             "If :index only numbers the lines, remove it."
         )
     if recording.guessed and recording.model == "queue":
-        found.append("If this queue need not keep the order, --model unordered-queue says so.")
+        found.append("If this queue need not be FIFO, use --model unordered-queue.")
     return found
 
 
 def _failed(recording: Recording, judged: Linearity, seconds: float) -> Iterator[str]:
-    """Operations that are marked as failed, but must have happened."""
+    """Yield a hint about an operation that is marked as failed but must have taken effect."""
     clash = judged.prefix[-1]
     part = [op for op in recording.operations if op.key == clash.key]
     known = until(part, clash.responded or 0)
@@ -65,9 +65,9 @@ def _failed(recording: Recording, judged: Linearity, seconds: float) -> Iterator
     for op in order:
         if wrong := failed.get((op.process, op.invoked)):
             yield (
-                f"But line {recording.lines[wrong.responded or 0]} says with :fail that the "
-                f"{wrong.f} of {named(wrong.process)} never happened, and if it did, these answers "
-                "can be explained. An unknown outcome, as after a timeout, is :info."
+                f"Line {recording.lines[wrong.responded or 0]} marks the {wrong.f} of "
+                f"{named(wrong.process)} as :fail, but these results are consistent if it took "
+                "effect. Record an unknown outcome, such as a timeout, as :info."
             )
             return
 
@@ -83,11 +83,11 @@ def _initial(recording: Recording, judged: Linearity, seconds: float) -> Iterato
     if state is None or state == obj.initial:
         return
     if linearizable(judged.prefix, replace(obj, initial=state), seconds):
-        yield f"If it held this from the beginning, say so with {_option(obj, state, clash.key)}."
+        yield f"If this was the initial state, pass {_option(obj, state, clash.key)}."
 
 
 def _option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
-    """ "--init 0", or for one key "--init '{5 0}' (or --init 0 for all keys)"."""
+    """Format the option for an initial state: "--init 0", and for a key also "--init '{5 0}'"."""
     value = obj.value(state)
     plain = f"--init {quote('locked' if value is True else written(value))}"
     if key is None:

@@ -1,8 +1,9 @@
-"""Recorded histories of Jepsen, Knossos and Porcupine, as operations that a checker can judge.
+"""Loads a history recorded by Jepsen, Knossos or Porcupine as operations for a checker.
 
-Their words: `:invoke` is a call; `:ok` its answer, and it did happen; `:fail`, it did not happen;
-`:info`, nobody knows, and it may still happen, as may a call without any of these.  So it is in all
-files of Jepsen.  Porcupine reads `:fail :cas [2 3]` as an answer: the comparison failed.
+`:invoke` is an invocation. `:ok` means that the operation took effect, and `:fail` that it did not.
+After `:info`, or with no response at all, it may still take effect. All Jepsen files follow this
+convention; Porcupine instead reads `:fail :cas [2 3]` as a completed operation whose comparison
+failed.
 
 Source  jepsen.io, knossos.core; the logs and key-value histories that come with Porcupine.
 """
@@ -31,14 +32,14 @@ from playground.text.errors import BadInput, unknown
 
 @dataclass(frozen=True)
 class Recording:
-    """A history with what is needed to judge it, and to show it.
+    """A recorded history with the data needed to check and display it.
 
-    operations  their positions count the entries of clients from 0
-    lines       the line of the file where each entry stands
-    model       its name; `guessed` if nobody gave it
-    obj         the object, in its first state
-    skipped     the lines that hold no operation
-    order       what says which entry came first
+    operations  the operations, whose positions count client entries from 0
+    lines       the line number of each entry
+    model       the model's name; `guessed` if the user did not give it
+    obj         the sequential specification with its initial state
+    skipped     the lines that contain no operation
+    order       the source of the order of entries
     untimely    the first line whose :time contradicts that order, if any
     unchecked   the line of each successful read whose nil result is taken as unknown
     """
@@ -62,11 +63,11 @@ def load(
     porcupine: bool = False,
     strict: bool = False,
 ) -> Recording:
-    """Reads a file.  Raises BadInput: one sentence, with the line and the nearest right thing.
+    """Load a history from a file. Raises BadInput with the line and a suggestion.
 
-    model      a name, or a Python file
-    porcupine  is a `:cas` that failed an answer?
-    strict     is a read of nil always checked?
+    model      a model name, or a Python file
+    porcupine  treat a failed `:cas` as a completed operation whose comparison failed
+    strict     always check reads that return nil
     """
     source = open_source(path)
     notation, found, skipped = contents(source)
@@ -106,7 +107,7 @@ def load(
 
 
 def _spelled(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
-    """Operations as the model calls them, in whatever case, and with - or _ between words."""
+    """Normalise operation names to the model's spelling, ignoring case and - versus _."""
     right = {_folded(call): call for call in calls}
     return [e if e.f in calls else replace(e, f=right.get(_folded(e.f), e.f)) for e in found]
 
@@ -142,7 +143,7 @@ def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: Sour
 
 
 class _Reading:
-    """Goes through the entries once."""
+    """A single pass that pairs invocations with responses."""
 
     def __init__(self, source: Source, model: HistoryModel, order: Order, porcupine: bool) -> None:
         self.source = source
@@ -172,7 +173,7 @@ class _Reading:
                 line = self.source.line(self.since[who].at)
                 raise BadHistory(
                     f"{named(who)} calls {entry.f}, but its {self.since[who].f} of line {line} "
-                    "has no answer yet"
+                    "is still pending"
                 )
             self.since[who] = entry
             value = self.model.argument(entry)
@@ -192,7 +193,7 @@ class _Reading:
         del self.since[who]
 
     def _called(self, entry: Entry) -> Operation:
-        """The operation that this entry answers."""
+        """Return the pending operation that this response belongs to."""
         op = self.recorder.pending(entry.process)
         if entry.f != op.f:
             raise self._mismatch(entry, entry.f, op.f)
@@ -201,7 +202,7 @@ class _Reading:
         return op
 
     def _complete(self, entry: Entry, op: Operation) -> None:
-        """An answer repeats what was passed, or tells what the call left open."""
+        """Check that a response repeats the invocation's argument, or take the argument from it."""
         told = entry.value is not None
         value = self.model.argument(replace(entry, key=op.key)) if told else None
         if value is not None and op.value is None:
@@ -212,11 +213,11 @@ class _Reading:
     def _mismatch(self, entry: Entry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.since[entry.process].at)
         return BadHistory(
-            f"{named(entry.process)} gets an answer to {answered}, but what it called in line "
-            f"{line} is {called}"
+            f"{named(entry.process)} gets a response to {answered}, but its call in line {line} "
+            f"is {called}"
         )
 
     def _outcome(self, entry: Entry) -> str:
-        """What the entry means; "no" is the answer of a comparison that failed."""
+        """Return the entry's outcome, or "no" for a completed comparison that failed."""
         compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
         return "no" if self.porcupine and entry.type == "fail" and compared else entry.type

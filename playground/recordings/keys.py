@@ -1,7 +1,7 @@
-"""Many objects in one history.
+"""Histories with several objects.
 
-An entry names its object with `:key`, or its value begins with the key, as Jepsen's `independent`
-has it: `:write [key 1]`, `:read [key nil]`, `:cas [key [1 2]]`, or `:cas [key 1 2]`.
+An entry names its object with `:key`, or starts its value with the key, as in Jepsen's
+`independent`: `:write [key 1]`, `:read [key nil]`, `:cas [key [1 2]]` or `:cas [key 1 2]`.
 """
 
 from __future__ import annotations
@@ -11,12 +11,13 @@ from dataclasses import replace
 from playground.recordings.entries import Entry
 
 ASKS = ("read", "dequeue", "acquire", "release")
-"""Calls that pass nothing but the key."""
+"""The operations whose only argument is the key."""
 
 
 def by_key(found: list[Entry]) -> list[Entry]:
-    """The same, with their keys.  That values begin with keys shows in the calls that pass nothing
-    else, and in comparisons of three parts."""
+    """Move keys from the entries' values into `key`. Keyed values are detected from operations that
+    take no other argument, and from a `cas` with three parts.
+    """
     if any(e.key is not None for e in found):
         return found
     told = [e for e in found if isinstance(e.value, tuple) or e.type in ("invoke", "ok")]

@@ -32,7 +32,7 @@ class MutexModel(HistoryModel):
 
 
 class OwnedMutexModel(HistoryModel):
-    """The owner is the `:value` of a call, or else its process."""
+    """A lock whose owner is the `:value` of the call, or else the calling process."""
 
     name = "owned-mutex"
     calls = ("acquire", "release")

@@ -1,10 +1,10 @@
-"""The logs of Jepsen: `history.txt`, `jepsen.log`, and what it prints on the terminal.
+"""Parses Jepsen's logs: `history.txt`, `jepsen.log` and its terminal output.
 
     0 :invoke :write 1
     2026-01-02 03:04:05,678{GMT} INFO [jepsen worker 0] jepsen.print: 0 :info :write 1 timed out
 
-Whatever stands before the process, and behind the value, is free text, except that a timestamp
-counts as `:time`.  All other lines are left out, and counted.
+Text before the process and after the value is ignored, except that a timestamp counts as `:time`.
+All other lines are skipped and counted.
 
 Source  jepsen.print and jepsen.store, which write these lines.
 """
@@ -37,19 +37,19 @@ _COLOUR = re.compile(r"\x1b\[[\d;]*m")
 
 
 def without_colours(string: str) -> str:
-    """Blanks replace the colour codes of a terminal, so that all places stay the same."""
+    """Replace terminal colour codes with spaces, so that offsets stay the same."""
     return _COLOUR.sub(lambda code: " " * len(code[0]), string)
 
 
 def is_log(string: str) -> bool:
-    """Does it hold operations of a log before any in a map?  A log also prints the test as one."""
+    """Return whether a log line precedes any operation map. (Logs also print the test's map.)"""
     logged = _LOGGED.search(string) or _BRACKETED.search(string) or _ALMOST.match(string)
     first_map = _FIRST_MAP.search(string)
     return logged is not None and (first_map is None or logged.start() < first_map.start())
 
 
 def from_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
-    """Notes in `skipped` where the lines are that hold no operation."""
+    """Yield the entries of a log, and append the offsets of other lines to `skipped`."""
     at = 0
     for line in source.text.split("\n"):
         found = _OPERATION.search(line)
@@ -79,7 +79,7 @@ def _entry(source: Source, found: re.Match[str], at: int) -> Entry:
 
 
 def _value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]:
-    """The value, and where it ends.  If nobody knows what happened, it may be free text, too."""
+    """Return the value and its end offset. After `:fail` or `:info` it may be free text."""
     try:
         return first_form(source, at, end)
     except BadInput:
@@ -89,7 +89,7 @@ def _value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]
 
 
 def _no_operation(source: Source, line: str, at: int) -> None:
-    """Raises BadInput if the line was meant to be an operation."""
+    """Raise BadInput if the line looks like a malformed operation."""
     if _CALL_AS_MAP.match(line):
         raise source.bad("this operation is a map, but others are log lines; use one notation", at)
     found = _ALMOST.search(line)

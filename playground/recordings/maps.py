@@ -1,9 +1,10 @@
-"""Histories in which each entry is a map, in EDN or in JSON:
+"""Parses histories whose entries are EDN or JSON maps.
 
-    {:process 0, :type :invoke, :f :read, :value nil}       a vector or list of maps, or one after
-    {"process": 0, "type": "invoke", "f": "read"}           the other
+    {:process 0, :type :invoke, :f :read, :value nil}
+    {"process": 0, "type": "invoke", "f": "read"}
 
-Entries of the nemesis are left out, and so are titles and lines between the entries.
+The maps may be in a vector or list, or simply follow each other. Nemesis entries, titles and other
+text between the entries are skipped.
 """
 
 from __future__ import annotations
@@ -20,11 +21,11 @@ from playground.text.errors import nearest, unknown
 from playground.values import Map
 
 _REMARK = re.compile(r"[^\S\n]*[^\s\[\](){}#;:,\"][^\[\](){}\"\n]*(?:\n|\Z)|[^\S\n]*\n")
-"""A line that can't be a part of an operation, or an empty one."""
+"""A line that is empty or cannot be part of an operation."""
 
 
 def from_edn(source: Source, skipped: list[int]) -> Iterator[Entry]:
-    """Notes in `skipped` where something stands that is no entry."""
+    """Yield the entries of an EDN history, and append the offsets of other forms to `skipped`."""
     forms = read(source, _after_remarks(source, 0, skipped))
     if len(forms) == 1 and forms[0].parts is not None:
         forms = list(forms[0].parts)
@@ -42,7 +43,7 @@ def from_json(source: Source, skipped: list[int]) -> Iterator[Entry]:
 
 
 def _after_remarks(source: Source, at: int, skipped: list[int]) -> int:
-    """Behind a title, the fence of a code block, or what else people write beside operations."""
+    """Skip titles, code fences and other prose, and return the offset after them."""
     while at < len(source.text) and (line := _REMARK.match(source.text, at)):
         if line.group().strip():
             skipped.append(at)
@@ -51,7 +52,7 @@ def _after_remarks(source: Source, at: int, skipped: list[int]) -> int:
 
 
 def _json_values(source: Source, skipped: list[int]) -> Iterator[tuple[Hashable, int]]:
-    """The elements of an array, or values one after the other."""
+    """Yield the elements of a JSON array, or of a sequence of JSON values, with their offsets."""
     string = source.text
     at = opening = _next(string, _after_remarks(source, 0, skipped))
     array = string.startswith("[", at)
@@ -96,7 +97,7 @@ def _next(string: str, at: int) -> int:
 
 
 def frozen(value: Any) -> Hashable:
-    """A value of JSON like one of EDN: immutable, and true is not 1."""
+    """Convert a JSON value to its EDN equivalent, which is immutable and keeps true apart from 1."""
     match value:
         case bool():
             return Symbol("true" if value else "false")

@@ -1,4 +1,4 @@
-"""What the entries of a recorded history mean to the object that was tested."""
+"""The base class that interprets the entries of a recorded history for one type of object."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from playground.values import Map
 
 @dataclass
 class HistoryModel:
-    """A model says which calls belong to it, what is passed to them, and what their answers say.
+    """A model defines an object's operations, and extracts their arguments and results.
 
-    entries  all of the history
-    init     what was given as the first state, if anything: one for all keys, or a map of them
+    entries  the whole history
+    init     the initial state that the user gave, if any: one for all keys, or a map by key
     strict   whether a read of nil is always checked
     """
 
@@ -33,7 +33,7 @@ class HistoryModel:
     name: ClassVar[str]
     calls: ClassVar[tuple[str, ...]]
     keyed: ClassVar[bool] = True
-    """May values begin with a key?"""
+    """Whether values may begin with a key."""
 
     def __post_init__(self) -> None:
         given = None if self.init is None else first_state(self.init)
@@ -45,15 +45,15 @@ class HistoryModel:
             self.obj = self.start(given)
 
     def start(self, init: Hashable) -> Sequential[Any]:
-        """The object in its first state; `init` is None if it was not given, or nil."""
+        """Return the object in its initial state. `init` is None if it was omitted or nil."""
         raise NotImplementedError
 
     def argument(self, entry: Entry) -> Hashable:
-        """What is passed, as a call or its answer tells it; None if it does not."""
+        """Return the argument in an invocation or response, or None if it has none."""
         return entry.value
 
     def result(self, entry: Entry, op: Operation) -> Any:
-        """What an "ok" says."""
+        """Return the result in an `:ok` entry."""
         return UNKNOWN
 
     def unchecked_reads(self, op: Operation) -> int:
@@ -62,10 +62,7 @@ class HistoryModel:
 
 
 def first_state(words: str) -> Hashable:
-    """A value as somebody types it: EDN, JSON, or a bare word, which is a text.
-
-    Raises BadInput if it is none.
-    """
+    """Parse `--init` as EDN, JSON or a bare word, which is a string. Raises BadInput."""
     try:
         return frozen(json.loads(words))
     except (ValueError, RecursionError):

@@ -1,4 +1,4 @@
-"""The objects whose recorded histories can be judged, by their names."""
+"""The built-in models for recorded histories, by name."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ MODELS: dict[str, type[HistoryModel]] = {
 
 
 def guess(found: Sequence[Entry]) -> str | None:
-    """The first model that has all of these calls; the answers tell a counter from a set."""
+    """Return the first model that has all the operations. Results tell a counter from a set."""
     calls = {entry.f for entry in found}
     possible = [name for name, model in MODELS.items() if calls <= set(model.calls)]
     if possible[:1] == ["set"]:

@@ -1,4 +1,4 @@
-"""The notations of recorded histories, told apart by what is in the file."""
+"""Detects the format of a recorded history from its contents, and parses it."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ READERS: dict[Notation, Callable[[Source, list[int]], Iterator[Entry]]] = {
 
 
 class ParsedHistory(NamedTuple):
-    """What the clients did, in the order of the file, and the lines that say nothing of it."""
+    """The client entries in file order, and the numbers of the lines that were skipped."""
 
     notation: Notation
     entries: list[Entry]
@@ -29,7 +29,7 @@ class ParsedHistory(NamedTuple):
 
 
 def contents(source: Source) -> ParsedHistory:
-    """Raises BadInput, with the place."""
+    """Parse a history in any supported format. Raises BadInput with the position."""
     plain = without_colours(source.text)
     notation = _notation(plain)
     if notation == "log":
@@ -42,7 +42,7 @@ def contents(source: Source) -> ParsedHistory:
             f"expected an operation such as {EXAMPLE}, not {clipped(line)}", skipped[0]
         )
     if not found:
-        raise BadInput(f"{source.file} holds no operations")
+        raise BadInput(f"{source.file} contains no operations")
     return ParsedHistory(notation, found, tuple(dict.fromkeys(map(source.line, skipped))))
 
 

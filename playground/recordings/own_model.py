@@ -1,4 +1,4 @@
-"""An object of the user's own, in a Python file:
+"""User-defined models, written as a Python file:
 
     initial = ()
 
@@ -8,9 +8,9 @@
     def pop(stack):
         return (stack[:-1], stack[-1]) if stack else (stack, None)
 
-`initial` is the first state, and each function is an operation: it gets the state, and the `:value`
-of the call if it has a parameter for it, and returns the next state and the answer.  A call with a
-value is answered with that value if the function returns None.  States are immutable.
+`initial` is the initial state, and states are immutable. Each function is an operation: it takes
+the state and optionally the call's `:value`, and returns the next state and the result. If the
+result is None, the response is expected to echo the call's value.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from playground.values import Map, text
 
 
 def own_model(path: str) -> type[HistoryModel]:
-    """Raises BadInput if the file is no such object."""
+    """Load a model from a Python file. Raises BadInput if the file does not define one."""
     module = from_file(Path(path))
     functions = {
         name: function
@@ -77,7 +77,7 @@ def own_model(path: str) -> type[HistoryModel]:
 
         @cached_property
         def _queries(self) -> set[str]:
-            """The operations that are named like reads, or that answer with a value somewhere."""
+            """The operations that are named like reads, or that return a value somewhere."""
             return {"read", "get"} | {
                 e.f for e in self.entries if e.type == "ok" and e.value is not None
             }
@@ -118,7 +118,7 @@ def _hashable(state: Any, file: str, what: str) -> None:
 
 
 def plain(value: Hashable) -> Any:
-    """A value of EDN as Python has it: a keyword is its name."""
+    """Convert an EDN value to plain Python. A keyword becomes its name."""
     match value:
         case Symbol("true") | Symbol("false"):
             return value.name == "true"

@@ -1,4 +1,4 @@
-"""A text that was read from a file, and where in it something stands."""
+"""Source text, with conversion from offsets to lines and columns."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from playground.text.errors import BadInput, Place
 
 @dataclass(frozen=True)
 class Source:
-    """A text with the name of its file."""
+    """The text of a file, with the file's name."""
 
     text: str
     file: str
 
     @cached_property
     def _lines(self) -> list[int]:
-        """Where each line begins."""
+        """The offset at which each line begins."""
         begins, at = [0], self.text.find("\n")
         while at >= 0:
             begins.append(at + 1)

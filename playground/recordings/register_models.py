@@ -1,8 +1,7 @@
 """Registers, stores and transactions in recorded histories.
 
-`nil` as the answer of a read says nothing if the object can't hold nil, as in Knossos ("we don't
-know what the read was"); if it starts with nil, or somebody writes nil, it is a value.  A strict
-model always takes it as a value.
+As in Knossos, a read of `nil` means "unknown result" if the object cannot hold nil. If the object
+starts as nil, or nil is written, it is an ordinary value. In strict mode it always is.
 """
 
 from __future__ import annotations
@@ -138,7 +137,7 @@ def _is_pair(value: Hashable) -> TypeGuard[tuple[Hashable, Hashable]]:
 
 
 def _parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
-    """The reads and writes of a transaction.  Raises BadInput if it has another form."""
+    """Return the reads and writes of a transaction. Raises BadInput if it is malformed."""
     parts = []
     for part in entry.value if isinstance(entry.value, tuple) else (entry.value,):
         if not isinstance(part, tuple) or len(part) != 3:
@@ -154,7 +153,7 @@ def _parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
 
 
 def _sound_parts(entry: Entry) -> list[tuple[str, Hashable, Hashable]]:
-    """None if it has another form: that is told when its turn comes."""
+    """Return a transaction's parts, or [] if it is malformed; that error is reported later."""
     try:
         return _parts(entry)
     except BadInput:

@@ -1,7 +1,7 @@
-"""The order in time of the entries of a history.
+"""Determines the real-time order of a history's entries.
 
-Mostly it is that of the lines.  Where each client wrote its lines when it was done, it is told by
-`:index`, which counts all entries, or by `:time`.
+This is usually the order of the lines. If each client wrote its lines on completion, the order
+comes from the global `:index` or from `:time`.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ Moment = int | float | Decimal | Fraction
 
 
 class Timed(NamedTuple):
-    """The entries, those of each process in their order, and the position in time of each."""
+    """The entries, in program order for each process, with their positions in time."""
 
     by: Order
     entries: Sequence[Entry]
@@ -30,9 +30,9 @@ class Timed(NamedTuple):
 
 
 def timed(entries: Sequence[Entry], source: Source, coarse: bool) -> Timed:
-    """Raises BadInput if the lines are out of order, and nothing tells the right one.
+    """Order the entries in time. Raises BadInput if the order cannot be determined.
 
-    coarse  the times are a logger's, many of which are equal; then the lines decide ties
+    coarse  the times come from a logger and are often equal, so line order breaks ties
     """
     indexes = [e.index for e in entries if isinstance(e.index, int)]
     if len(set(indexes)) == len(entries):
@@ -55,7 +55,7 @@ def timed(entries: Sequence[Entry], source: Source, coarse: bool) -> Timed:
 
 
 def first_out_of_time(entries: Sequence[Entry]) -> Entry | None:
-    """The first entry whose time is earlier than that of the one before it."""
+    """Return the first entry whose time is earlier than its predecessor's."""
     known = [(moment, e) for e in entries if (moment := _moment(e.time)) is not None]
     return next((entry for (a, _), (b, entry) in pairwise(known) if b < a), None)
 
@@ -65,7 +65,7 @@ def _rising(numbers: Sequence[Moment]) -> bool:
 
 
 def _by_time(entries: Sequence[Entry], moments: Sequence[Moment], coarse: bool) -> Timed:
-    """What happened at the same moment overlaps: then calls count as earlier than answers."""
+    """Order by `:time`. At equal times invocations precede responses, so the operations overlap."""
     order = sorted(range(len(entries)), key=moments.__getitem__)
     if coarse:
         return Timed("time", [entries[i] for i in order], range(len(entries)))
@@ -78,7 +78,7 @@ _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def _moment(time: Hashable) -> Moment | None:
-    """A number as it is, a date as microseconds; None if it tells no time."""
+    """Return a numeric time unchanged, a date as microseconds, and None for anything else."""
     if isinstance(time, TaggedValue):  # #inst "2026-01-02T03:04:05Z"
         time = time.value
     if isinstance(time, (int, float, Decimal, Fraction)):

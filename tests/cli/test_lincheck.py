@@ -66,7 +66,7 @@ def test_another_gives_1_the_clash_in_a_sentence_and_the_intervals(cli: Cli, sta
     assert [line.split("  ")[0] for line in drawn] == [
         "process 0 wrote 1",
         "process 1 wrote 2",
-        "process 2 wanted to write 5",
+        "process 2 tried to write 5",
         "process 0 read 1",
     ]
     assert drawn[2].endswith("> line 4, no answer".replace("> ", ">  "))
@@ -139,7 +139,7 @@ def test_keys_are_drawn_alone(cli: Cli, tmp_path: Path) -> None:
     file.write_text("\n".join(lines), encoding="utf-8")
     ran = cli("lincheck", file)
     assert ran.status == 1
-    assert 'Process 1 read "" of x, but it could only hold a then.' in ran.out
+    assert 'Process 1 read "" from x, but it could only hold a then.' in ran.out
     assert "the first 2 operations on x, up to line 6" in ran.out
     assert "wrote" not in ran.out
 

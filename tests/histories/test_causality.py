@@ -51,7 +51,7 @@ def test_an_answer_that_is_seen_before_its_question_is_not_causal() -> None:
     judged = causal([*LOST_RING, answer])
     assert not judged
     assert judged.clash == (
-        "p3 read lost of ring, though it knows that p1 wrote found to ring after that"
+        "p3 read lost from ring, but later in its causal past p1 wrote found to ring"
     )
     assert causal(LOST_RING), "who has not seen the answer may still read the old question"
 
@@ -75,12 +75,12 @@ def test_a_stale_read_is_causal_until_one_knows_better() -> None:
 
 def test_what_nobody_wrote_is_not_causal() -> None:
     judged = causal(history("1: [read =7]"))
-    assert judged.clash == "1 read 7, which nobody wrote"
+    assert judged.clash == "1 read 7, which was never written"
 
 
 def test_to_read_what_is_written_later_because_of_it_is_not_causal() -> None:
     judged = causal(history("1: [read =1] [write 2]", "2: [read =2] [write 1]"))
-    assert judged.clash == "1 read 1, and knows what comes of it"
+    assert judged.clash == "1 read 1, which causally depends on itself"
 
 
 def test_if_two_wrote_the_same_value_either_may_have_been_read() -> None:
@@ -113,7 +113,7 @@ def test_who_does_not_know_whether_its_write_took_effect_need_not_see_it() -> No
 def test_who_does_not_read_its_own_write() -> None:
     ops = history("1: [write 1] [write 2] [read =1]")
     judged = read_your_writes(ops)
-    assert judged.clash == "1 read 1, which is older than that 1 wrote 2"
+    assert judged.clash == "1 read 1, which is stale because 1 wrote 2"
     broken_only_by(read_your_writes, ops)
 
 
@@ -180,7 +180,7 @@ def test_values_that_come_again_and_again_are_judged_in_time() -> None:
     assert causal(fine)
     last = max(op.responded or 0 for op in fine)
     strange = Operation(0, "read", None, 7, "ok", last + 1, last + 2)
-    assert causal([*fine, strange]).clash == "process 0 read 7, which nobody wrote"
+    assert causal([*fine, strange]).clash == "process 0 read 7, which was never written"
 
 
 def few_values(draw: Random) -> Invocation:
@@ -191,7 +191,7 @@ def test_what_takes_too_many_ways_is_not_known() -> None:
     ops = simulated(Register(), few_values, operations=40, processes=3, seed=5)
     judged = causal(ops, most=3)
     assert judged.holds is None
-    assert judged.clash == "no answer after 3 ways in which reads may see writes"
+    assert judged.clash == "no answer after 3 attempts to match reads to writes"
 
 
 # ---- convergence
@@ -207,7 +207,7 @@ def test_replicas_that_agree_in_the_end_have_converged() -> None:
 
 def test_replicas_that_differ_for_ever_have_not_converged() -> None:
     judged = convergent(history("1: [write 1] [read =1]", "2: [write 2] [read =2]"))
-    assert judged.clash == "1 read 1, but 2 read 2, and nothing is written any more"
+    assert judged.clash == "1 read 1, but 2 read 2, after all writes had ended"
 
 
 @pytest.mark.parametrize(

@@ -39,12 +39,12 @@ def test_after_an_unknown_outcome_a_process_goes_on() -> None:
 def test_a_process_waits_for_its_answer() -> None:
     recorder = Recorder()
     recorder.invoke(3, "write", 1)
-    with pytest.raises(BadHistory, match="process 3 calls read, but its write is still open"):
+    with pytest.raises(BadHistory, match="process 3 calls read, but its write is still pending"):
         recorder.invoke(3, "read")
 
 
 def test_an_answer_has_a_call() -> None:
-    with pytest.raises(BadHistory, match="process 3 gets an answer, but has called nothing"):
+    with pytest.raises(BadHistory, match="process 3 gets a response, but has no pending call"):
         Recorder().ok(3, 1)
 
 
@@ -53,7 +53,7 @@ def test_an_operation_has_an_answer_exactly_if_its_outcome_is_known() -> None:
         Operation(0, "read", responded=None)
     with pytest.raises(ValueError, match="outcome"):
         Operation(0, "read", outcome="info", responded=3)
-    with pytest.raises(ValueError, match="before it is called"):
+    with pytest.raises(ValueError, match="precedes the invocation"):
         Operation(0, "read", invoked=3, responded=2)
 
 
@@ -79,11 +79,11 @@ def test_operations_that_touch_are_concurrent() -> None:
     [
         (Operation(3, "read", None, 2, "ok", 0, 1), "process 3 read 2"),
         (Operation("r1", "read", None, None, "ok", 0, 1), "r1 read nothing"),
-        (Operation(3, "get", None, "ab", "ok", 0, 1, "k"), "process 3 read ab of k"),
-        (Operation(3, "read", outcome="info"), "process 3 wanted to read"),
-        (Operation(3, "get", outcome="info", key="k"), "process 3 wanted to read k"),
+        (Operation(3, "get", None, "ab", "ok", 0, 1, "k"), "process 3 read ab from k"),
+        (Operation(3, "read", outcome="info"), "process 3 tried to read"),
+        (Operation(3, "get", outcome="info", key="k"), "process 3 tried to read k"),
         (Operation(3, "put", 2, UNKNOWN, "ok", 0, 1, "k"), "process 3 wrote 2 to k"),
-        (Operation(3, "write", 2, outcome="info"), "process 3 wanted to write 2"),
+        (Operation(3, "write", 2, outcome="info"), "process 3 tried to write 2"),
         (Operation(3, "append", "c", UNKNOWN, "ok", 0, 1, "k"), "process 3 appended c to k"),
         (Operation(3, "cas", (1, 2), True, "ok", 0, 1), "process 3 changed 1 to 2"),
         (Operation(3, "cas", (1, 2), False, "ok", 0, 1), "process 3 could not change 1 to 2"),

@@ -227,7 +227,7 @@ def test_the_news_that_a_write_failed_can_be_the_clash() -> None:
     read = Operation(1, "read", None, 1, "ok", 1, 2)
     judged = linearizable([failed, read], Register(0))
     assert judged.operations == (failed,)
-    assert "wanted to write 1, and did not" in judged.clash
+    assert "tried to write 1 and failed" in judged.clash
 
 
 def test_a_failed_comparison_says_that_the_register_held_something_else() -> None:
@@ -279,9 +279,9 @@ def test_a_transaction_that_sees_half_of_another_is_not_linearizable() -> None:
         read = Operation(1, "txn", look, seen, "ok", 1, 4)
         assert linearizable([write, read], MultiRegister(zeros)).holds is holds
     assert told(write) == "process 0 wrote 1 to x, and wrote 1 to y in one step"
-    assert told(read) == "process 1 read 1 of x, and read 0 of y in one step"
+    assert told(read) == "process 1 read 1 from x, and read 0 from y in one step"
     lost = replace(write, outcome="info", responded=None)
-    assert told(lost) == "process 0 wanted to write 1 to x, and write 1 to y in one step"
+    assert told(lost) == "process 0 tried to write 1 to x, and write 1 to y in one step"
 
 
 def test_each_key_is_an_object_of_its_own_and_the_first_clash_of_any_counts() -> None:
@@ -294,7 +294,7 @@ def test_each_key_is_an_object_of_its_own_and_the_first_clash_of_any_counts() ->
     judged = linearizable([*at("x", 20), *at("y", 10)], KeyValue())
     assert {op.key for op in judged.prefix} == {"y"}
     assert linearizable([*at("y", 10), *at("x", 20)], KeyValue()).prefix == judged.prefix
-    assert judged.clash == "process 1 read b of y, which nobody had written: it could only hold a"
+    assert judged.clash == "process 1 read b from y, which was never written: it could only hold a"
 
 
 def test_an_empty_history_is_linearizable() -> None:

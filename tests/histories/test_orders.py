@@ -37,7 +37,7 @@ def test_a_stale_read_of_another_process_is_sequentially_consistent() -> None:
 def test_a_stale_read_of_ones_own_write_is_not() -> None:
     judged = sequential(history("0: [write 1] [read =0]"), Register(0))
     assert not judged
-    assert judged.clash.endswith("explains all answers; but for this one: 0 read 0")
+    assert judged.clash.endswith("explains all results; the offending one: 0 read 0")
 
 
 def test_nothing_waits_for_what_may_never_happen() -> None:

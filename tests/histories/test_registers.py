@@ -52,7 +52,7 @@ def test_the_old_value_after_a_write_has_ended_is_not_even_safe() -> None:
     ops = history("w: [write 2]", "r:              [read =1]")
     judged = safe(ops, 1)
     assert not judged
-    assert judged.clash == "r read 1, and had to read 2: w wrote 2"
+    assert judged.clash == "r read 1, but should have read 2: w wrote 2"
     assert not regular(ops, 1)
 
 

@@ -67,7 +67,7 @@ def test_true_is_not_one_and_a_keyword_is_no_text() -> None:
     [
         ("{:a 1", "1:1", "the map that begins here is never closed"),
         ("[1\n (2}", "2:4", "found }, but the list of line 2 ends with )"),
-        ("1 ]", "1:3", "this ] closes nothing"),
+        ("1 ]", "1:3", "this ] has no opening bracket"),
         ("{:a}", "1:2", "this map has a key without a value"),
         ("{:a 1 :a 2}", "1:7", ":a occurs twice in this map"),
         ("#{1 1}", "1:5", "1 occurs twice in this set"),
