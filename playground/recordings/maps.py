@@ -97,7 +97,7 @@ def _next(string: str, at: int) -> int:
 
 
 def frozen(value: Any) -> Hashable:
-    """Convert a JSON value to its EDN equivalent, which is immutable and keeps true apart from 1."""
+    """Convert a JSON value to its EDN equivalent, which is immutable, with true unequal to 1."""
     match value:
         case bool():
             return Symbol("true" if value else "false")

@@ -1,4 +1,4 @@
-"""Turns a question into searches.  The command, the screen and the library all use it."""
+"""Runs the searches that answer one request. The CLI, the screen and the library all use it."""
 
 from __future__ import annotations
 
@@ -23,21 +23,22 @@ from playground.search.walk import walk
 from playground.values import replace as replace_record
 
 UNIT_STEPS = 50_000
-"""States that are searched with a grain of 1 if the user gave none and no timer is ever set."""
+"""The state limit of the extra search with a grain of 1, used when no timer is ever set."""
 
 LOST_NAMED, LOST_UNNAMED = 20_000, 2_000
-"""States that are searched for a lasting goal that is lost again.  Beyond its goal a protocol may
-run for ever, so this search is capped."""
+"""The state limits when searching for a lasting goal that becomes false again. A protocol may run
+forever after reaching its goal, so this search is capped.
+"""
 
 HONEST_STATES = 50_000
-"""States without forgeries that are searched for an exception that is the author's bug."""
+"""The state limit when checking whether an exception also occurs without forgeries."""
 
 
 class Start(NamedTuple):
-    """Where a search starts; there is one for each choice of traitors.
+    """The starting point of a search; there is one for each choice of traitors.
 
     prefix      the actions that led to `world`
-    node_steps  the reactions to them, which count for coverage
+    node_steps  their handler calls, which count for coverage
     """
 
     world: World
@@ -55,9 +56,9 @@ class Finding(NamedTuple):
 
 @dataclass(frozen=True)
 class Driver:
-    """Runs searches that share their starts, their options and one time limit.
+    """Runs searches that share their starting points, their options and one time limit.
 
-    distribute  starts a search on a cluster of so many `workers`
+    distribute  starts a search on a cluster with `workers` workers
     """
 
     starts: Callable[[], Iterable[Start]]
@@ -74,10 +75,10 @@ class Driver:
     began: float = field(default_factory=monotonic)
 
     def past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
-        """Put a question, and again if a forgery makes a handler or a property raise.
+        """Run a query, and run it again if a forgery makes a handler or a property raise.
 
         A packed state does not record whether its run has been tampered with, as that would double
-        the states.  So runs without forgeries are checked first, and then all count as tampered.
+        the states. So runs without forgeries are checked first, and then all count as tampered.
         """
         try:
             return ask(self)
@@ -137,7 +138,7 @@ class Driver:
             if _ends(part) or (part.stopped == "seconds" and not self.distribute):
                 break
         assert result is not None
-        if self.distribute:  # the searches ran side by side
+        if self.distribute:  # the searches ran in parallel
             result = replace(result, seconds=monotonic() - began, workers=min(busy, self.workers))
         return Finding(result, start.prefix)
 
@@ -154,7 +155,7 @@ class Driver:
             properties = tuple(p for p in properties if p != broken.property)
 
     def _with_time(self, properties: tuple[Property, ...]) -> Finding:
-        """Time passes until a timer is due, so where none is ever set, try unit steps as well."""
+        """Search for a violation, and again with unit time steps if no timer is ever set."""
         found = self.safety(properties)
         world, faults, *_ = next(self._starts())
         if not world.time or faults.grain or not found.result.complete or sets_timers(found.result):
@@ -186,7 +187,7 @@ class Driver:
         return Finding(result)
 
     def _lasting(self, goals: list[Property], result: Result, named: bool) -> Finding:
-        """Search for a goal that is lost again; unless it was named, only inside the model."""
+        """Search for a goal that becomes false again; only within the model unless `named`."""
         notes = dict[str, None]()
         for start in self._starts() if goals else ():
             faults = replace(start.faults, timers=None) if named else start.faults
@@ -202,7 +203,7 @@ class Driver:
         return Finding(replace(result, untried=tuple(notes)))
 
     def _launch(self, start: Start, properties: tuple[Property, ...]) -> Callable[[], Result]:
-        """Prepare a search.  On a cluster it begins now, otherwise when its result is wanted."""
+        """Prepare a search. On a cluster it starts now, otherwise when its result is requested."""
         what = start.world, properties, start.faults, self._left()
         how: dict[str, Any] = {
             "exact": self.exact,

@@ -1,4 +1,4 @@
-"""Exhaustive search, by the engine that fits."""
+"""The entry point of exhaustive search, which selects and configures an engine."""
 
 from __future__ import annotations
 
@@ -34,19 +34,18 @@ def run(
     prove: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
-    """Every world within reach of `start`, until a property breaks or a bound is reached.
+    """Explore all worlds reachable from `start` until a property is violated or a bound is hit.
 
-    exact     take every action of the core as a step of its own, also those that no safety property
-              can miss
-    copies    links duplicate: whatever was sent may arrive any number of times
-    symmetry  a role whose nodes are interchangeable: worlds that differ by names count as one;
-              "auto" finds such nodes
-    fast      on arrays, if the model fits: several times as fast, and with tiny odds that a world
-              is missed, which the result tells; it needs numpy
-    prove     where there are many worlds, look for a proof that nothing breaks in any of them
+    exact     make every core action a separate step, including those irrelevant to safety
+    copies    links duplicate: any message that was sent may arrive any number of times
+    symmetry  a role whose nodes are interchangeable, so that worlds equal up to renaming count as
+              one; "auto" detects such nodes
+    fast      use numpy arrays if the model allows: several times as fast, with a tiny probability
+              of missing a world, which the result reports
+    prove     in a large state space, also try to prove that no property can be violated
 
-    `start` must observe what the properties see.  Raises SearchError, and Mismatch if it catches
-    itself disagreeing with `core.step`.
+    `start` must record the observations that the properties read. Raises SearchError, or Mismatch
+    if the search disagrees with `core.step`.
     """
     properties = tuple(properties)
     start = narrowed(start, properties)
@@ -73,18 +72,18 @@ def run(
         except Unfit as misfit:
             engine, unfit = Search, str(misfit)
         except Asymmetric as name:
-            symmetry, interchanged = "", f"none, as the property {name} tells the nodes apart"
+            symmetry, interchanged = "", f"none, as the property {name} distinguishes the nodes"
         except Unlike as found:
             if symmetry != AUTO:
                 raise
             unlike.add(found.pair)
-            behaviour = Behaviour(start)  # without the states that only the false names led to
+            behaviour = Behaviour(start)  # drop states caused by the false symmetry
             if bounds.seconds is not None and time.monotonic() - clock > bounds.seconds / 2:
                 symmetry, interchanged = "", "none was found in half of the time"
 
 
 def _symmetry(space: Space, role: str, unlike: set[tuple[Pid, Pid]]) -> tuple[Symmetry | None, str]:
-    """And what to report of it."""
+    """Return the symmetry to use, if any, and its description for the report."""
     if role == AUTO and obstacle(space):
         return None, f"none, as {obstacle(space)}"
     group = detected(space, unlike) if role == AUTO else members(space.start, role)

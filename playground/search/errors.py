@@ -1,4 +1,4 @@
-"""Why a search can't go on."""
+"""The exceptions that end a search."""
 
 from __future__ import annotations
 
@@ -7,15 +7,14 @@ from playground.protocol import Pid
 
 
 class SearchError(Exception):
-    """What was asked of a search, or the protocol that it searches, makes no sense: one sentence
-    that names it."""
+    """The request or the protocol is invalid. The message explains why in one sentence."""
 
 
 class Raised(SearchError):
-    """A handler of the protocol raised.
+    """A handler of the protocol raised an exception.
 
-    moment   what was put to the node then, and how it came to that
-    actions  the whole run, from where the search began; it ends with `moment`
+    moment   the actions of the failing step
+    actions  the whole trace from the start of the search, ending with `moment`
     """
 
     def __init__(self, said: str, moment: Action) -> None:
@@ -25,11 +24,11 @@ class Raised(SearchError):
 
 
 class PropertyRaised(SearchError):
-    """The check of a property raised."""
+    """A property's check raised an exception."""
 
 
 class Unlike(SearchError):
-    """Two nodes that were taken for interchangeable do different things."""
+    """Two nodes that were assumed to be interchangeable behave differently."""
 
     def __init__(self, said: str, pair: tuple[Pid, Pid]) -> None:
         super().__init__(said)
@@ -37,17 +36,16 @@ class Unlike(SearchError):
 
 
 class Asymmetric(Exception):
-    """A property tells interchangeable nodes apart; the message is its name."""
+    """A property distinguishes interchangeable nodes. The message is the property's name."""
 
 
 class Unfit(Exception):
-    """This model is not for arrays, or has no proof; the message says why."""
+    """The array engine or the prover does not support this model. The message explains why."""
 
 
 class Mismatch(AssertionError):
-    """The search and `core.step` disagree: a bug of the search."""
+    """The search and `core.step` disagree, which is a bug in the search."""
 
 
 class Stopped(Exception):
-    """Whoever hears of the progress of a search may raise it to end the search; what it has covered
-    by then is told."""
+    """Raised by a progress callback to end the search, which then reports what it has covered."""

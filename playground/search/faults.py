@@ -1,4 +1,4 @@
-"""What the adversary may do in one run, and how often."""
+"""Fault budgets: what the adversary may do in one run."""
 
 from __future__ import annotations
 
@@ -9,26 +9,28 @@ from playground.core.crash_bounds import Crashes
 from playground.protocol import Instant
 
 HORIZON = Instant(30)
-"""How much time may pass by default."""
+"""The default limit on real time in a timed search."""
 
 EVERY_POINT = 99
-"""As `Faults.crash_points`: all of them, however many effects a step has."""
+"""The value of `Faults.crash_points` that allows a crash after any effect of a step."""
 
 
 @dataclass(frozen=True)
 class Faults:
-    """How often the adversary may do what, in one run.
+    """The number of faults of each kind that may occur in one run.
 
-    crashes       how many nodes may crash, or how many of each role
-    timers        how many times any timer may fire (None: as often as it likes)
-    crash_points  crash also after the first 0, 1, ... effects of a step, up to this many; if it is
-                  not set, `search` tries all
-    extra         actions that may be taken once each, at any time (asks, forgeries)
-    forgeries     how many of `forgeable` may be forged, each as often as that allows (None: any)
-    drifts        in timed worlds, how often a clock may go at another rate: the fastest or slowest
-                  that the model allows
-    until         in timed worlds, how far time may go (None: for ever)
-    grain         in timed worlds time passes till the next thing is due; also by so much, if any
+    crashes       how many nodes may crash, in total or per role
+    timers        how many times any timer may fire (None: unlimited)
+    crash_points  also crash after the first 0, 1, ... effects of a step, up to this many points; if
+                  it is not set, `search` tries all
+    extra         inputs and forgeries that may each occur once, at any time
+    forgeries     how many messages from `forgeable` may be forged, repeats included (None:
+                  unlimited)
+    drifts        in timed models, how often a clock may switch to the fastest or slowest allowed
+                  rate
+    until         in timed models, the limit on real time (None: unlimited)
+    grain         in timed models, an additional step size; by default time jumps to the next
+                  deadline
     """
 
     drops: int = 0

@@ -1,4 +1,4 @@
-"""The limits of a clean verdict: what the model allows and the search did not try."""
+"""The caveats of a search without violations: what the model allows but was not tried."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def untried(
 
 
 def assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
-    """Return what the search took on trust when it merged states."""
+    """Return the unchecked assumptions under which the search merged states."""
     found = []
     if result.shifted:
         found.append("ranked numbers are only compared with each other")
@@ -48,7 +48,7 @@ def assumptions(result: Result, symmetry: str) -> tuple[str, ...]:
 
 
 def sets_timers(result: Result) -> bool:
-    """Whether any node may have set a timer."""
+    """Return whether any node may have set a timer."""
     if result.behaviour is None:
         return True
     bodies = (body for node in result.behaviour.bodies for body in node)

@@ -1,4 +1,4 @@
-"""What a search found, and how far it came."""
+"""The bounds, progress and result of a search."""
 
 from __future__ import annotations
 
@@ -30,13 +30,12 @@ from playground.search.packed.behaviour import Behaviour
 from playground.search.traces.causality import reordered
 
 OFTEN = 20
-"""How often a property is asked before it counts as broken: one that draws lots says now this, now
-that."""
+"""How often a property is evaluated on a counterexample, to detect a nondeterministic check."""
 
 COVERED = 4
-"""Searches with other traitors that stay in memory for the report of lines that never ran."""
+"""The number of searches with other traitors that are kept for the coverage report."""
 
-LOST = Clash("it was reached, and lost again")
+LOST = Clash("it was reached and then became false again")
 
 Outcome = Literal["complete", "bounded", "violation"]
 Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
@@ -45,10 +44,10 @@ Minimal = Literal["shortest", "1-minimal", "circle", "long"]
 
 @dataclass(frozen=True)
 class Bounds:
-    """Where a search stops; None: nowhere.
+    """The limits at which a search stops; None means unlimited.
 
     depth    steps from the start
-    memory   bytes, of the worlds that it remembers
+    memory   bytes of stored states
     """
 
     states: int | None = None
@@ -59,13 +58,13 @@ class Bounds:
 
 @dataclass(frozen=True)
 class Violation:
-    """A run, from where the search began, that breaks a property.
+    """A counterexample: a trace from the start of the search that violates a property.
 
-    trace     the actions of the core that lead there
-    world     the world there
-    outside   how it leaves the model, if it does
-    minimal   "shortest": no run has fewer steps; "1-minimal": no event can be left out; "circle":
-              its last steps go round for ever; "long": nobody has waited until it was minimal
+    trace     the core actions
+    world     the final world
+    outside   the assumptions that the trace violates, if any
+    minimal   "shortest": no trace has fewer steps; "1-minimal": no event can be removed; "circle":
+              its last steps form a cycle; "long": minimisation was interrupted
     """
 
     property: Property
@@ -79,9 +78,12 @@ class Violation:
     def of(
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
     ) -> Violation:
-        """The run in the order that is easiest to read, as far as it can be changed: what clients
-        saw may be wrong in one order only.  Raises Mismatch if the run does not break the property,
-        and SearchError if the property says now this, now that."""
+        """Replay a trace with `core.step`, and reorder it for readability if it still violates the
+        property, which may depend on the order.
+
+        Raises Mismatch if the trace does not violate the property, and SearchError if the property
+        is nondeterministic.
+        """
         found = cls._judged(start, broken, trace, minimal)
         easier = trace if minimal == "circle" else reordered(start, trace)
         if easier != trace:
@@ -103,11 +105,11 @@ class Violation:
         systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
         verdicts = [broken(*systems) for _ in range(OFTEN)]
         if any(verdicts) != all(verdicts):
-            said = "asked twice about the same nodes, it says two different things"
+            said = "it gave two different verdicts on the same state"
             raise SearchError(f"the property {broken.name} is not deterministic: {said}")
         verdict = verdicts[0]
         if verdict:
-            said = f"the search says that {broken.name} is broken, and core.step that it is not"
+            said = f"the search found {broken.name} violated, but core.step does not confirm it"
             raise Mismatch(said)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
 
@@ -121,7 +123,7 @@ class Violation:
 
 
 class Progress(NamedTuple):
-    """frontier: worlds that are known, but not yet what may happen in them."""
+    """The progress of a search. `frontier` counts states that are found but not yet expanded."""
 
     states: int
     transitions: int
@@ -136,26 +138,26 @@ class Progress(NamedTuple):
 
 @dataclass(frozen=True)
 class Result:
-    """What a search saw.
+    """The outcome and statistics of a search.
 
-    states        distinct worlds, each counted once for every budget of faults left in it
-    depth         of the deepest of them
-    stopped       by which bound it stopped, if it is not complete
-    calls         how many different events were put to a node in how many different states
-    never_reached goals that were true in no world
-    unseen        properties that see facts of which there never were any
-    odds          that a world was missed, as only 64 bits are remembered of each; None if all are
-    unfit         what kept a fast search from working on arrays
-    workers       that took part, if it needed a cluster
-    proof         how many of the states were needed to prove that nothing breaks in all others
-    no_proof      why there is no such proof, if that is known
-    symmetry      which nodes were interchanged, or why none, if that was asked for
-    shifted       how many worlds repeat others with higher ballots, and were not searched again
-    cycle         steps that a run can so repeat for ever, without reaching the goal
-    behaviour     what the nodes were seen to do
-    untried       the bounds that were tighter than the model, such as "no crashes"
-    assumed       what the search took on trust when it merged states
-    not_promised  violations of properties that the model does not promise; the search went on
+    states         distinct worlds, each counted once per remaining fault budget
+    depth          the greatest depth reached
+    stopped        the bound that stopped an incomplete search
+    calls          distinct (node state, event) pairs that were handled
+    never_reached  goals that held in no world
+    unseen         properties whose observations stayed empty
+    odds           the probability that a 64-bit fingerprint collision hid a world; None if exact
+    unfit          why a fast search could not use arrays
+    workers        the number of cluster workers that took part
+    proof          how many of the states were used to prove all remaining states safe
+    no_proof       why there is no such proof, if that is known
+    symmetry       the interchangeable nodes, or why there are none, if symmetry was requested
+    shifted        how many worlds were skipped because they repeat others with higher ballots
+    cycle          the length of such a repeating cycle that avoids the goal
+    behaviour      the node transitions that were explored
+    untried        the bounds that were tighter than the model, such as "no crashes"
+    assumed        the unchecked assumptions under which states were merged
+    not_promised   violations of properties that the model does not promise; the search continued
     """
 
     outcome: Outcome
@@ -185,7 +187,7 @@ class Result:
 
     @property
     def complete(self) -> bool:
-        """Was every world within the bounds seen?"""
+        """Whether every world within the bounds was explored."""
         return self.outcome == "complete"
 
     @property
@@ -194,8 +196,9 @@ class Result:
         return self.states / self.seconds if self.seconds else 0.0
 
     def check(self, complete: bool = True) -> Result:
-        """Itself, if nothing is broken and everything was tried; else raises AssertionError, which
-        tells the run.  `complete=False` is content with what was tried."""
+        """Return the result if the search was complete and found no violation; otherwise raise
+        AssertionError with the trace. `complete=False` also accepts an incomplete search.
+        """
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.violation is not None or (complete and not self.complete):
             raise AssertionError(str(self))
@@ -213,22 +216,22 @@ class Result:
     def __str__(self) -> str:
         if self.violation is None:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
-            return "\n".join([f"{self.states} states, {how}; nothing is broken", *self.caveats()])
+            return "\n".join([f"{self.states} states, {how}; no violation", *self.caveats()])
         broken = self.violation
         kind = {
             "shortest": "a shortest run",
-            "1-minimal": "a run without detours",
+            "1-minimal": "a minimal run",
             "circle": "a run",
-            "long": "a run, not made shorter,",
+            "long": "an unshortened run",
         }
         head = f"{broken.property.name} is violated: {broken.why()}"
         steps = "\n".join(f"  {i}. {told(a)}" for i, a in enumerate(broken.trace, 1))
-        left = f"\nit leaves the model: {', '.join(broken.outside)}" if broken.outside else ""
+        left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
         return f"{head}{left}\n{kind[broken.minimal]} to it:\n{steps}"
 
 
 def together(before: Result | None, result: Result) -> Result:
-    """Two searches as one: they asked the same, of other traitors or by other walks."""
+    """Merge the results of two searches that differ only in their traitors or their walks."""
     if before is None:
         return result
     if result.behaviour is not None and before.behaviour is not None:
@@ -262,7 +265,7 @@ def together(before: Result | None, result: Result) -> Result:
 
 
 def told(action: Action) -> str:
-    """An action in about the words of the notation; only a session knows it well."""
+    """Format an action in approximately the command notation, which needs a session to be exact."""
     verb = type(action).__name__.lower()
     match action:
         case Ask(pid, what, then):
@@ -272,9 +275,9 @@ def told(action: Action) -> str:
         case Crash(pid, after):
             return f"crash {pid}" if after is None else f"crash {pid} after={after}"
         case Elapse(by):
-            return f"{by} passes"
+            return f"advance {by}"
         case SetClock(pid, rate):
-            return f"the clock of {pid} goes at {rate}"
+            return f"clock {pid} rate={rate}"
         case Recover(pid, amnesia):
             return f"recover {pid} amnesia" if amnesia else f"recover {pid}"
         case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e) | Replay(e):

@@ -1,4 +1,4 @@
-"""Where a search begins: what has to be observed, and which bounds make no sense."""
+"""Prepares the initial world of a search, and validates its bounds."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ from playground.values import replace
 
 
 def narrowed(start: World, properties: tuple[Property, ...]) -> World:
-    """The same world, but that only what these properties see is observed."""
+    """Return the world with only the observations that these properties read."""
     needed = tuple(dict.fromkeys(o for p in properties for o in p.sees))
     observed = start.rules.observed
     for p in properties:
         if p.kind == "between" and any(isinstance(o, Trace | InFlight) for o in p.sees):
             what = "histories or messages in flight"
-            raise SearchError(f"the property {p.name} compares {what}, step by step: not here")
+            raise SearchError(f"a search cannot check {p.name}, which compares {what}")
     if missing := [p.name for p in properties for o in p.sees if o not in observed]:
-        raise SearchError(f"the property {missing[0]} sees what the world does not observe")
+        raise SearchError(f"the property {missing[0]} reads an observation that is not recorded")
     return replace(
         start,
         rules=replace(start.rules, observed=needed),
@@ -39,12 +39,12 @@ def refuse_nonsense(start: World, faults: Faults, bounds: Bounds, copies: bool) 
         raise SearchError("there is nothing to forge: the protocol offers no finite forgeries")
     model = start.rules.model
     if faults.forgeries is None and (model.fifo or model.capacity or moving(start.rules.observed)):
-        raise SearchError("it matters here what is in flight, so the forgeries need a bound")
+        raise SearchError("messages in flight matter in this model, so forgeries need a bound")
     if copies and start.rules.model.capacity:
-        raise SearchError("links with little room can't copy without bound; bound the copies")
+        raise SearchError("links have a limited capacity, so duplicates need a bound")
     if copies and moving(start.rules.observed):
-        raise SearchError("a property counts messages in flight, so the copies need a bound")
+        raise SearchError("a property counts messages in flight, so duplicates need a bound")
     if copies and model.fifo:
-        raise SearchError("a link that keeps its order can't copy without bound; bound the copies")
+        raise SearchError("links are FIFO, so duplicates need a bound")
     if faults.drifts and not model.drift:
         raise SearchError("no clock may drift in this model; allow it, or leave out the drifts")

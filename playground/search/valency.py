@@ -1,4 +1,4 @@
-"""Valence: which decisions can still come of a world."""
+"""Valence: the decisions that are still reachable from a world."""
 
 from __future__ import annotations
 
@@ -14,20 +14,20 @@ from playground.search.result import Bounds, Progress
 from playground.search.walk import walk
 
 WALKS = 300
-"""Random walks on which traitors are tried first."""
+"""The number of random walks to try first if there are traitors."""
 
 
 class Valence(NamedTuple):
-    """The values that somebody loyal can still decide, at most two of them.  With two the world is
-    bivalent.  With fewer it is known to be univalent, or unable to decide at all, only if the
-    search was complete."""
+    """Up to two values that a correct node can still decide. With two, the world is bivalent. With
+    fewer, it is univalent or cannot decide, provided that the search was complete.
+    """
 
     values: tuple[Any, ...]
     complete: bool
 
     @property
     def word(self) -> str:
-        """ "bivalent", "A-valent", "no decision", or "unknown" """
+        """The valence in words: "bivalent", "A-valent", "no decision" or "unknown"."""
         if len(self.values) > 1:
             return "bivalent"
         if not self.complete:
@@ -41,14 +41,15 @@ def valency(
     bounds: Bounds = Bounds(states=20_000),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Valence:
-    """Looks for a way to one decision, and then for a way to another.  Only what the world observes
-    can be seen.  Raises what `run` raises."""
+    """Search for a path to one decision, then for a path to a different one. Only decisions that
+    the world observes count. Raises the same errors as `run`.
+    """
     seen = decisions(world.rules.observed)
     values: list[Any] = []
     while len(values) < 2:
         wanted = _no_other(seen, tuple(values), world.corrupt)
         result = None
-        if world.corrupt:  # lies come in so many orders that all of them take too long
+        if world.corrupt:  # forgeries have too many orders for an exhaustive search
             result = walk(world, [wanted], faults, bounds, walks=WALKS, progress=progress)
         if result is None or result.violation is None:
             result = run(world, [wanted], faults, bounds, progress=progress)
@@ -72,6 +73,6 @@ def _no_other(
 
 
 def _decided(system: System, decisions: list[Observation[Any]], liars: frozenset[Pid]) -> set[Any]:
-    """A decision says first what was decided.  What a traitor says counts for nothing."""
+    """Return the values that correct nodes have decided: the first field of each Decision."""
     told = (fact for o in decisions for fact in system.seen(o))
     return {next(iter(decision)) for pid, decision in told if pid not in liars}

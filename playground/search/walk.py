@@ -1,4 +1,4 @@
-"""Random walks: how to search a space that is too large to be searched."""
+"""Random walks, for state spaces that are too large to search exhaustively."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from playground.search.start import narrowed, refuse_nonsense
 from playground.search.traces.minimise import shrinking
 
 STEPS = 200
-"""How long a walk is, at most, if nobody says."""
+"""The default maximum length of a walk."""
 
 
 def walk(
@@ -37,9 +37,11 @@ def walk(
     copies: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
-    """So many walks of up to `bounds.depth` steps each, every step drawn from all that are
-    possible.  The counterexample is made 1-minimal.  The same seed gives the same walks; with
-    `first`, those that come after so many.  Raises what `run` raises."""
+    """Take random walks of up to `bounds.depth` steps, each drawn from all enabled steps.
+
+    A counterexample is shrunk until it is 1-minimal. The same seed gives the same walks; `first` is
+    the number of the first one. Raises the same errors as `run`.
+    """
     properties = tuple(properties)
     start = narrowed(start, properties)
     refuse_nonsense(start, faults, bounds, copies)
@@ -58,13 +60,13 @@ def walk(
 
 
 def found(start: World, broken: Property, actions: Iterable[Action]) -> Violation:
-    """What a walk has found, without its detours."""
+    """Shrink the trace of a walk that violated a property, and return it as a Violation."""
     short = tuple(actions)
     minimal: Minimal = "1-minimal"
     try:
         for shorter in shrinking(start, short, broken):
             short = shorter
-    except KeyboardInterrupt:  # what has been found is told, even if it could be shorter
+    except KeyboardInterrupt:  # report the trace as far as it has been shrunk
         minimal = "long"
     return Violation.of(start, broken, short, minimal)
 
@@ -89,7 +91,7 @@ class _Walker:
         self._unobserved = {o for o in start.rules.observed if not isinstance(o, InFlight)}
 
     def take(self, run: Run, strategy: Uniform) -> None:
-        """Raises Violated, Raised or Stopped."""
+        """Take one walk. Raises Violated, Raised or Stopped."""
         try:
             run.check()
             self._note_goals(run)

@@ -103,7 +103,10 @@ def test_lines_out_of_order_are_sorted(form: str, order: str, judge: Judge) -> N
     ("history", "hint"),
     [
         (STRANGE_READ, "--init 2."),
-        ("0 :invoke :write 2\n0 :fail :write 2\n" + STRANGE_READ, "line 2 says with :fail"),
+        (
+            "0 :invoke :write 2\n0 :fail :write 2\n" + STRANGE_READ,
+            "Line 2 marks the write",
+        ),
         (
             logged_when_done("{{:index {line} :time {} :process {} :type :{} :f :{} :value 1}}"),
             ":time contradicts in line 3",

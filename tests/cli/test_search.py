@@ -257,16 +257,14 @@ def written(folder: Path, number: str = "1", verdict: str = "True") -> Path:
 def test_a_handler_that_is_not_deterministic_is_named(cli: Cli, tmp_path: Path) -> None:
     ran = cli("search", written(tmp_path, number="random.random()"))
     assert ran.status == 2
-    assert "Node.go is not deterministic: asked twice on Go() at a" in ran.err
+    assert "Node.go is not deterministic: run twice on Go() at a" in ran.err
 
 
 def test_play_names_a_handler_that_is_not_deterministic_as_well(cli: Cli, tmp_path: Path) -> None:
     written(tmp_path, number="random.random()")
     scenario = tmp_path / "chance.toml"
     scenario.write_text('title = "x"\nprotocol = "./chance.py"\n[[step]]\ndo = ["ask a Go"]')
-    with pytest.warns(
-        UserWarning, match=r"Node.go is not deterministic: asked twice on Go\(\) at a"
-    ):
+    with pytest.warns(UserWarning, match=r"Node.go is not deterministic: run twice on Go\(\) at a"):
         assert cli("play", scenario).status == 0
 
 
@@ -287,7 +285,7 @@ def test_a_property_that_draws_lots_is_named(cli: Cli, tmp_path: Path) -> None:
         file.write_text(file.read_text() + "\n\nLOTS = itertools.cycle([False, True])\n")
         ran = cli("search", file, *how)
         assert ran.status == 2
-        assert "the property fine is not deterministic: asked twice" in ran.err
+        assert "the property fine is not deterministic: it gave two" in ran.err
 
 
 def test_a_message_that_could_change_is_named(cli: Cli, tmp_path: Path) -> None:

@@ -45,7 +45,7 @@ def test_distances_are_those_of_the_books() -> None:
         "mesh": 4, "torus": 3, "tree": 5,
     }  # fmt: skip
     assert way(without(line(p), {("p4", "p5")}), "p1", "p8") is None
-    with pytest.raises(ValueError, match="and not 6"):
+    with pytest.raises(ValueError, match="nodes, not 6"):
         hypercube(pids("p", 6))
 
 

@@ -160,6 +160,6 @@ def test_without_numpy_it_says_what_to_install() -> None:
 
 def test_symmetry_is_for_the_exact_search() -> None:
     result = run(paxos(), [agreement], symmetry="Acceptor", fast=True)
-    assert result.complete and result.unfit == "nodes that are interchanged"
+    assert result.complete and result.unfit == "symmetry reduction"
     with pytest.raises(SearchError):
         run(paxos(), [agreement], symmetry="Nobody", fast=True)

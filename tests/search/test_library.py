@@ -148,7 +148,7 @@ def test_what_the_module_offers_is_forged() -> None:
     setup = {"proposers": 1, "acceptors": 1}
     forged = search(paxos, [paxos.validity], Faults(timers=0, forgeries=1), setup=setup)
     assert forged.violation is not None
-    assert "it leaves the model: forged Accept" in str(forged)
+    assert "it violates assumptions: forged Accept" in str(forged)
 
 
 def test_a_property_that_raises_is_named() -> None:
@@ -161,5 +161,5 @@ def test_a_property_that_raises_is_named() -> None:
 
 
 def test_a_world_that_does_not_observe_what_is_asked_is_refused() -> None:
-    with pytest.raises(SearchError, match="agreement sees what the world does not observe"):
+    with pytest.raises(SearchError, match="agreement reads an observation that is not"):
         search(models.paxos(), [paxos.agreement])

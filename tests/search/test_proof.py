@@ -99,7 +99,7 @@ def test_a_proof_that_is_paused_again_and_again_comes_to_the_same(monkeypatch):
 @pytest.mark.parametrize(
     ("name", "memory", "why"),
     [
-        ("coordination/lamport_mutex", None, "proofs do not cover links that keep their order"),
+        ("coordination/lamport_mutex", None, "proofs do not cover FIFO links"),
         ("registers/abd_atomic", 200_000, "it needs more memory"),
     ],
 )
@@ -113,7 +113,7 @@ def test_a_search_that_is_cut_off_says_why_there_is_no_proof(name, memory, why):
 def test_a_proof_is_given_up_at_once_if_a_node_counts_copies():
     attempt = Prover(())
     attempt.take_turn(Space(Behaviour(log(1)), Faults()), 0, lambda: False)
-    assert attempt.obstacle == "each copy of Number changes log again"
+    assert attempt.obstacle == "each duplicate of Number changes log again"
 
 
 def slow_unless(quick, *values):

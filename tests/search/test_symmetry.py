@@ -59,7 +59,7 @@ def test_a_large_group_is_only_sampled(monkeypatch) -> None:
 
 
 def test_a_role_that_there_is_not_twice_is_refused() -> None:
-    with pytest.raises(SearchError, match="no two nodes of a role Learner"):
+    with pytest.raises(SearchError, match="two nodes of the role Learner"):
         search(paxos(), [agreement], symmetry="Learner")
 
 

@@ -37,4 +37,4 @@ async def test_a_handler_that_draws_lots_is_named_on_the_screen(home: Path) -> N
         warnings.simplefilter("default")
         async with starting(Playground(game=OpenSession.open(str(scenario)))) as d:
             await d.press("space", "space")
-            assert "Node.go is not deterministic: asked twice on Go() at a" in d.notices()
+            assert "Node.go is not deterministic: run twice on Go() at a" in d.notices()

@@ -21,9 +21,9 @@ def test_each_line_says_in_words_what_it_shows() -> None:
         "2:           [read =1]",
     )
     assert drawn(ops, position, clash=ops[2], unit="step") == [
-        "0 wrote 1            [--------]             steps 3 to 11",
-        "1 wanted to write 2      [--------------->  step 6, no answer",
-        "2 read 1                           [----]   steps 13 to 21, the conflict",
+        "0 wrote 1           [--------]             steps 3 to 11",
+        "1 tried to write 2      [--------------->  step 6, no answer",
+        "2 read 1                          [----]   steps 13 to 21, the conflict",
     ]
 
 

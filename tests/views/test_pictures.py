@@ -78,7 +78,7 @@ def test_the_same_report_is_framed_in_two_worlds_that_look_alike(world: str) -> 
         ("dy_cart_resurrect", "possible order: …, w2 write x=eggs and milk, w1 write x=ham"),
         ("of_abort", "2 v2 ✓ accepted accepted accepted chosen"),
         ("mp_client_fifo", "p1 down a (1,p1) ? b (1,p1) ?\np2 leads no-op ✓ b ✓ a ✓"),
-        ("rf_figure8", "✗ in slot 1 p1 commits x, p2 y"),
+        ("rf_figure8", "✗ in slot 1 p1 commits x, but p2 y"),
         ("tpc_begins_again", "c COMMIT abort+commit ✗"),
         ("lease_drift", "local clocks: g at 12, h1 at 6, h2 at 12"),
         ("gc_pause_no_fencing", "├ x=2 ┤ ├ ✗ x=1, late ┤"),

@@ -59,7 +59,7 @@ def test_a_run_judges_it_after_every_step() -> None:
 
 
 def test_what_can_not_be_counted_is_refused() -> None:
-    with pytest.raises(SearchError, match="the copies need a bound"):
+    with pytest.raises(SearchError, match="duplicates need a bound"):
         run(begun(), [CONSERVED], copies=True)
     moved = between(sees=[CONSERVED.sees[0]])(lambda before, after: True)
     with pytest.raises(SearchError, match="compares histories or messages in flight"):

@@ -1,10 +1,10 @@
-"""Searches on many machines, by Dask distributed: the extra `playground[cluster]`.
+"""Distributed search with Dask, which needs the `cluster` extra.
 
-A worker carries out a whole search, of some properties, or of some numbers of random walks, and
-knows nothing of the others.  So whatever a lost worker had found, another one finds again.
+Each worker runs a complete search, for a subset of the properties or a range of random walks,
+independently of the others. If a worker is lost, another one repeats its search.
 
-    distribute  one question as several searches, and their results as one
-    reach       a cluster by its address, and results from it
-    job         what is searched, on its way to a worker
-    share       what a worker does
+    distribute  splits a request into searches and merges their results
+    reach       connects to a cluster and collects results
+    job         serialises a search for a worker
+    share       runs on the worker
 """

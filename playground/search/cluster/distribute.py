@@ -1,4 +1,4 @@
-"""One question as several searches, each of them whole, and their results as one."""
+"""Splits a request into independent searches, and merges their results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from playground.search.result import Bound, Bounds, Progress, Result, Violation,
 from playground.search.start import narrowed, refuse_nonsense
 
 GRACE = 2.0
-"""Seconds that workers have to say how far they came, when nobody waits for more."""
+"""The seconds that workers get to report their progress after a search is stopped."""
 
 
 def search(
@@ -38,13 +38,14 @@ def search(
     homes: Iterable[ModuleType] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Distributed:
-    """What `engine.run`, or `walk` if there are walks to be taken, would say: it is under way when
-    this returns.  Each search has the bounds for itself.
+    """Start the distributed equivalent of `engine.run`, or of `walk` if `walks` is set.
 
-    load   lets a worker load the protocol
-    homes  modules at the top of which the properties stand
+    The bounds apply to each search separately.
 
-    Raises what they raise, and SearchError if the cluster fails.
+    load   loads the protocol on a worker
+    homes  the modules that define the properties at top level
+
+    Raises the same errors as those functions, and SearchError if the cluster fails.
     """
     properties = tuple(properties)
     start = narrowed(start, properties)
@@ -58,8 +59,9 @@ def search(
 
 
 def _alike(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
-    """The places of the properties that need the same observations: what one observes more makes
-    more worlds for all others."""
+    """Group the properties' indices by their observations, since each additional observation
+    enlarges the state space.
+    """
     groups: dict[frozenset[object], list[int]] = {}
     for i, each in enumerate(properties):
         groups.setdefault(frozenset(each.sees), []).append(i)
@@ -67,8 +69,9 @@ def _alike(properties: tuple[Property, ...]) -> list[tuple[int, ...]]:
 
 
 def _blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterator[Share]:
-    """One for each worker, which has to get to know the nodes first.  What a walk does depends on
-    the seed and its number alone, whoever takes it."""
+    """Yield one block of walks per worker, because each worker must first build its own caches. A
+    walk depends only on the seed and its number, not on the worker.
+    """
     size = -(-walks // len(cluster.workers))
     for first in range(0, walks, size):
         count = min(size, walks - first)
@@ -76,7 +79,7 @@ def _blocks(cluster: Cluster, properties: int, walks: int, seed: int) -> Iterato
 
 
 class Distributed:
-    """Searches that are under way on a cluster."""
+    """The searches of one request that are running on a cluster."""
 
     def __init__(
         self, cluster: Cluster, job: Job, sent: bytes, shares: list[Share], bounds: Bounds,
@@ -97,7 +100,7 @@ class Distributed:
         }
 
     def result(self) -> Result:
-        """When all have ended whose result matters."""
+        """Wait for all searches that still matter, and return their merged result."""
         stopped: Bound | None = None
         try:
             while self._left:
@@ -117,7 +120,7 @@ class Distributed:
         return time.monotonic() - self._began
 
     def _wait(self) -> None:
-        """For a moment; takes what has ended, and asks the others how far they are."""
+        """Wait briefly, collect the finished searches, and poll the others for progress."""
         for future in self._cluster.ended(list(self._left.values())):
             name = next(name for name, each in self._left.items() if each is future)
             del self._left[name]
@@ -129,8 +132,7 @@ class Distributed:
             self._heard |= heard
 
     def _leave_out(self, name: str) -> None:
-        """What this one has found makes some of the others needless: walks with higher numbers, and
-        worlds that are further away."""
+        """After a violation, cancel walks with higher numbers and limit other searches' depth."""
         broken = self._found[name].broken
         if broken is None:
             return
@@ -143,7 +145,7 @@ class Distributed:
                 del self._left[other]
 
     def _hear_out(self) -> None:
-        """Nobody waits for more, but what has been seen counts."""
+        """Stop all searches, and collect the partial results that arrive in time."""
         self._enough = dict.fromkeys(self._left, 0)
         ends = time.monotonic() + GRACE
         while self._left and time.monotonic() < ends:
@@ -151,7 +153,7 @@ class Distributed:
         self._cluster.cancel(self._left.values())
 
     def _progress(self) -> Progress:
-        """Of all together."""
+        """Return the combined progress of all searches."""
         heard = self._heard.values()
         return Progress(
             states=sum(p.states for p in heard),
@@ -189,7 +191,7 @@ class Distributed:
         )
 
     def _result(self, name: str) -> Result:
-        """Of one that has told nothing in the end, what was heard of it."""
+        """Return a search's result, or its last progress report if it returned none."""
         if name in self._found:
             return self._found[name].result
         far = self._heard.get(name, Progress(0, 0, 0, 0, 0))
@@ -199,7 +201,7 @@ class Distributed:
         )  # fmt: skip
 
     def _violation(self) -> Violation | None:
-        """Of the walk with the lowest number, or of the shortest run."""
+        """Return the violation of the lowest-numbered walk, or the one with the shortest trace."""
         broken = [
             (self._shares[name].first, len(found.broken[1]), *found.broken)
             for name, found in self._found.items()

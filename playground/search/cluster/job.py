@@ -1,7 +1,7 @@
-"""What is searched, on its way to a worker.
+"""Serialises a search for a worker.
 
-Values travel pickled, functions by the names of their modules: no code is sent.  A job is unpickled
-only when the protocol that it is of has been loaded.
+Values are pickled and functions are referenced by module and name, so no code is sent. A job is
+unpickled only after its protocol has been loaded.
 """
 
 from __future__ import annotations
@@ -21,18 +21,19 @@ from playground.search.faults import Faults
 
 Modules = Mapping[str, ModuleType]
 Load = Callable[[], Modules]
-"""Loads on a worker what can't be imported there by its name; returns the modules by the names
-under which values of theirs are pickled.  A function of a module, perhaps a partial one."""
+"""A picklable function that loads, on a worker, the modules that cannot be imported by name. It
+returns them under the names that their pickled values use.
+"""
 
 
 def nothing() -> Modules:
-    """All is there already."""
+    """The default `Load`, for protocols that a worker can import."""
     return {}
 
 
 @dataclass(frozen=True)
 class Job:
-    """start observes no more than what the properties see."""
+    """The input of a search. `start` records only the observations that the properties read."""
 
     start: World
     properties: tuple[Property, ...]
@@ -41,8 +42,9 @@ class Job:
     copies: bool
 
     def pickled(self, load: Load, homes: Iterable[ModuleType]) -> bytes:
-        """homes: modules at the top of which the properties may stand.  Raises SearchError if a
-        part of it has no name by which a worker could find it."""
+        """Pickle the job. `homes` are the modules that may define the properties. Raises
+        SearchError if a worker could not find some part by name.
+        """
         names = [_name(p, homes) for p in self.properties]
         try:
             inner = pickle.dumps((names, self.start, self.faults, self.exact, self.copies))
@@ -52,7 +54,7 @@ class Job:
 
 
 def _name(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
-    """The module of a property, and its name there."""
+    """Return the module and the top-level name of a property."""
     own = sys.modules.get(p.check.__module__)
     for home in (*homes, *((own,) if own else ())):
         for name, value in vars(home).items():
@@ -64,18 +66,18 @@ def _name(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
 
 
 def opened(sent: bytes) -> Job:
-    """The job, on a worker.  Raises SearchError if it can't be loaded there."""
+    """Unpickle a job on a worker. Raises SearchError if it cannot be loaded there."""
     try:
         version, load, inner = pickle.loads(sent)
         if version != __version__:
-            raise SearchError(f"a worker has the playground {__version__}, and not {version}")
+            raise SearchError(f"a worker runs version {__version__}; install {version} there")
         # Another search may have loaded another file of the same name.
         sys.modules.update(load())
         names, start, faults, exact, copies = pickle.loads(inner)
         properties = tuple(getattr(import_module(module), name) for module, name in names)
     except (ImportError, AttributeError, pickle.UnpicklingError) as error:
         raise SearchError(
-            f"a worker can't load what is searched: {error}; workers need the same packages "
-            "and files as whoever searches"
+            f"a worker can't load the protocol: {error}; workers need the same packages "
+            "and files as this machine"
         ) from error
     return Job(start, properties, faults, exact, copies)

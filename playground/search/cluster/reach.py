@@ -1,4 +1,4 @@
-"""A cluster: how it is reached, and how results come from it."""
+"""Connects to a Dask cluster, submits tasks and collects their results."""
 
 from __future__ import annotations
 
@@ -18,29 +18,29 @@ from typing import Any
 from playground.search.errors import SearchError
 
 Future = Any
-"""Dask's promise of a result."""
+"""A Dask future."""
 
 PATIENCE = 5.0
-"""Seconds in which a cluster must answer."""
+"""The timeout for a reply from the cluster, in seconds."""
 
 DESERTED = 30.0
-"""Seconds without any worker after which none is hoped for; a new one takes some to start."""
+"""The seconds without any worker after which a search fails. A new worker takes time to start."""
 
 TICK = 0.2
-"""Seconds between two looks at the clock, while tasks run."""
+"""The polling interval while tasks run, in seconds."""
 
 LOCAL = "local"
-"""Instead of an address: the cores of this machine."""
+"""The address that stands for a cluster on the cores of this machine."""
 
 NEEDED = "playground.search.cluster.share"
 
-HOW = "start one by `dask scheduler` and `dask worker`, see docs/cluster.md"
+HOW = "start one with `dask scheduler` and `dask worker`, see docs/cluster.md"
 
 
 class Cluster:
-    """Carries out functions on workers.
+    """A connection that runs functions on workers.
 
-    workers  their addresses, when it was reached
+    workers  their addresses at the time of connecting
     """
 
     def __init__(self, dask: Any, client: Any, workers: Sequence[str]) -> None:
@@ -52,7 +52,7 @@ class Cluster:
         self._looked = self._seen = time.monotonic()
 
     def name(self) -> str:
-        """One that nothing else on the cluster has."""
+        """Return a task name that is unique on the cluster."""
         self._names += 1
         return f"{self._name}-{self._names}"
 
@@ -60,8 +60,7 @@ class Cluster:
         return self._client.submit(work, *given, key=self.name(), pure=False)
 
     def ended(self, futures: Sequence[Future]) -> list[Future]:
-        """Those that have ended, when one has, or after a moment.  Raises SearchError if nobody is
-        there any more who could go on."""
+        """Wait briefly and return the finished futures. Raises SearchError if no worker is left."""
         try:
             with self._client.as_current():
                 self._dask.wait(futures, timeout=TICK, return_when="FIRST_COMPLETED")
@@ -70,13 +69,13 @@ class Cluster:
         return [future for future in futures if future.done()]
 
     def result(self, future: Future) -> Any:
-        """What it returns.  Raises SearchError if the cluster fails."""
+        """Return a task's result. Raises SearchError if the cluster fails."""
         try:
             return future.result()
         except self._dask.KilledWorker as error:
             raise SearchError(
-                "the cluster lost one worker after the other over the same search; "
-                "have they enough memory?"
+                "the cluster lost several workers on the same search; "
+                "check that they have enough memory"
             ) from error
         except (self._dask.CancelledError, OSError) as error:
             raise SearchError("the connection to the cluster was lost") from error
@@ -92,7 +91,7 @@ class Cluster:
             raise SearchError("all workers of the cluster were lost")
 
     def everywhere(self, work: Callable[..., Any], *given: Any) -> list[Any]:
-        """What it returns on all workers; it does not matter if one of them can't do it."""
+        """Run a function on all workers and return the results, ignoring workers that fail."""
         with suppress(OSError):
             return list(self._client.run(work, *given, on_error="ignore").values())
         return []
@@ -103,10 +102,11 @@ class Cluster:
 
 @contextmanager
 def reach(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Cluster]:
-    """The cluster of the scheduler at `address`.  Raises SearchError if there is none, and for ways
-    to search that only one process can go."""
+    """Connect to the scheduler at `address`. Raises SearchError if there is none, or if an option
+    works only in a single process.
+    """
     if symmetry:
-        raise SearchError("on a cluster nodes can't be interchanged; leave out the symmetry")
+        raise SearchError("symmetry reduction needs a single process; leave out the symmetry")
     if fast:
         raise SearchError("a fast search runs in one process; leave out either fast or the cluster")
     try:
@@ -128,7 +128,7 @@ def reach(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Clus
 
 @contextmanager
 def _scheduler(dask: Any, address: str) -> Iterator[str]:
-    """Its address.  A local one has a worker for each core, and listens on the loopback only."""
+    """Yield the scheduler's address. A local cluster has a worker per core and uses loopback."""
     if address != LOCAL:
         yield address
         return
@@ -141,7 +141,7 @@ def _scheduler(dask: Any, address: str) -> Iterator[str]:
 
 
 def _workers(address: str) -> list[str]:
-    """Asks the scheduler once, and waits for no more than that."""
+    """Ask the scheduler for its workers, with a single attempt."""
     comm: Any = import_module("distributed.comm")
     try:
         host, port = comm.get_address_host_port(address)
@@ -153,9 +153,9 @@ def _workers(address: str) -> list[str]:
         raise SearchError(said)
     try:
         with socket.create_connection((host, port), PATIENCE):
-            pass  # what refuses at once need not be waited for
+            pass  # fail fast if the connection is refused
         return asyncio.run(_asked(address))
-    # Whoever else listens there may answer anything.
+    # Another service on that port may send any reply.
     except (OSError, ValueError, TypeError, KeyError, MemoryError) as error:
         raise SearchError(f"no Dask scheduler answers at {address}; {HOW}") from error
 
@@ -163,15 +163,16 @@ def _workers(address: str) -> list[str]:
 async def _asked(address: str) -> list[str]:
     core: Any = import_module("distributed.core")
     secure: Any = import_module("distributed.security")
-    how = secure.Security().get_connection_args("client")  # of Dask's own configuration, for TLS
+    how = secure.Security().get_connection_args("client")  # Dask's own TLS configuration
     async with core.rpc(address, timeout=PATIENCE, connection_args=how) as scheduler:
         known = await asyncio.wait_for(scheduler.identity(), PATIENCE)
     return sorted(known["workers"])
 
 
 def _able(client: Any) -> None:
-    """Raises SearchError if a worker can't run the playground: a task that it can't read would be
-    the end of it, so it is asked in words of Python alone."""
+    """Raise SearchError if a worker lacks the playground. The probe uses only the standard library,
+    because a task that cannot be unpickled would kill the worker.
+    """
     for worker, found in client.run(find_spec, NEEDED, on_error="return").items():
         if not isinstance(found, ModuleSpec):
             raise SearchError(
@@ -181,7 +182,7 @@ def _able(client: Any) -> None:
 
 @contextmanager
 def _quiet() -> Iterator[None]:
-    """What Dask logs of lost workers is for its own operators; here the result tells."""
+    """Silence Dask's logs about lost workers; the search result reports them."""
     names = [name for name in logging.root.manager.loggerDict if name.startswith("distributed")]
     levels = {name: logging.getLogger(name).level for name in names}
     for name in names:

@@ -1,4 +1,4 @@
-"""What a worker does: a whole search, while somebody wants to know."""
+"""The worker side: runs one search for as long as the client keeps polling."""
 
 from __future__ import annotations
 
@@ -21,12 +21,13 @@ from playground.search.result import Bounds, Minimal, Progress, Result
 from playground.search.walk import walk
 
 ALONE = 60.0
-"""Seconds after which nobody waits for the result any more: whoever asked is gone."""
+"""The seconds without a poll after which the client is assumed to be gone."""
 
 
 class Share(NamedTuple):
-    """properties: their places in the job; walks: how many random ones from number `first` on, or 0
-    for everything."""
+    """One worker's part of a job: the indices of its properties, and `walks` random walks numbered
+    from `first`, or 0 for an exhaustive search.
+    """
 
     name: str
     properties: tuple[int, ...]
@@ -36,7 +37,7 @@ class Share(NamedTuple):
 
 
 class Ear(NamedTuple):
-    """What somebody wants to hear: how far it is, until a search is as deep as that."""
+    """A running search's progress, the depth at which to stop, and the time of the last poll."""
 
     progress: Progress
     enough: int | None = None
@@ -47,8 +48,7 @@ _under_way: dict[str, Ear] = {}
 
 
 def listen(enough: Mapping[str, int | None]) -> dict[str, Progress]:
-    """How far these searches are, by their names, as far as they are carried out here.  Those that
-    are as deep as wanted end."""
+    """Return the progress of those named searches that run here, and set their depth limits."""
     here = [name for name in enough if name in _under_way]
     for name in here:
         _under_way[name] = _under_way[name]._replace(enough=enough[name], asked=monotonic())
@@ -56,10 +56,12 @@ def listen(enough: Mapping[str, int | None]) -> dict[str, Progress]:
 
 
 class Findings(NamedTuple):
-    """result     without what can't travel
-    broken     the place of the property in the job, the run, and how short it is
-    questions  that were put to nodes: enough of them to know that they are too many
-    effective  which kinds of events had an effect
+    """The picklable result of a worker's search.
+
+    result     the result without the parts that cannot be pickled
+    broken     the violated property's index in the job, the trace, and its minimality
+    questions  the node transitions explored, up to one more than the coverage limit
+    effective  the (role, event type) pairs that had an effect
     """
 
     result: Result
@@ -69,7 +71,7 @@ class Findings(NamedTuple):
     forged: set[type[Message]]
 
     def tell(self, behaviour: Behaviour) -> None:
-        """Lets it know what nodes were seen to do."""
+        """Add the worker's coverage data to `behaviour`."""
         behaviour.effective |= self.effective
         behaviour.forged |= self.forged
         for question in self.questions:
@@ -77,8 +79,9 @@ class Findings(NamedTuple):
 
 
 def carry_out(sent: bytes, share: Share, bounds: Bounds) -> bytes:
-    """What the search has found, or why it can't go on; pickled, as only those who have loaded the
-    protocol can read it."""
+    """Run a search and return its findings or its error. They are pickled, because only a process
+    that has loaded the protocol can read them.
+    """
     _under_way[share.name] = Ear(Progress(0, 0, 0, 0, 0), asked=monotonic())
     try:
         job = opened(sent)
@@ -128,7 +131,7 @@ def _found(job: Job, result: Result) -> Findings:
 
 
 def received(job: Job, answer: bytes) -> Findings:
-    """What `carry_out` has returned.  Raises what the search has raised."""
+    """Unpickle a worker's reply, and re-raise the error if its search failed."""
     match pickle.loads(answer):
         case str(said):
             raise SearchError(said)
@@ -139,4 +142,4 @@ def received(job: Job, answer: bytes) -> Findings:
             raised.moment, raised.actions = moment, actions
             raise raised
         case strange:
-            raise SearchError(f"a worker answers {strange!r}")
+            raise SearchError(f"unexpected reply from a worker: {strange!r}")

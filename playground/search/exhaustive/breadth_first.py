@@ -1,4 +1,4 @@
-"""The loop of the exhaustive search: breadth first, every world once."""
+"""The main loop of the exhaustive breadth-first search."""
 
 from __future__ import annotations
 
@@ -23,17 +23,18 @@ if TYPE_CHECKING:
     from playground.search.proof.prover import Prover
 
 CHUNK = 2_048
-"""Worlds between two looks at the clock, but fewer where there are many nodes: what is asked of a
-world may take as long as their number squared."""
+"""The number of worlds between two checks of the bounds. It shrinks for large clusters, because
+checking a world may take time quadratic in the number of nodes.
+"""
 
 FEW = 16
-"""Nodes."""
+"""The number of nodes above which chunks shrink."""
 
 MANY = 20_000
-"""When there are more worlds than this, the search takes turns with that for a proof."""
+"""The number of states from which the search alternates with the prover."""
 
 REMEMBERED = 400_000
-"""Situations whose consequences are remembered, before it starts with an empty memory."""
+"""The number of entries at which the transition cache is cleared."""
 
 
 class _TimeIsUp(Exception):
@@ -41,7 +42,7 @@ class _TimeIsUp(Exception):
 
 
 class Search:
-    """One search: exact, as each world that it has seen is one integer."""
+    """An exact breadth-first search that stores each visited world as one integer."""
 
     def __init__(
         self,
@@ -62,7 +63,7 @@ class Search:
         self.clock = clock
         self.checks = Checks(space, properties, self._images)
         self.seen: Seen = {self.first: None}
-        self.level = [self.first]  # known, but not yet what may happen there
+        self.level = [self.first]  # found but not yet expanded
         self.transitions = 0
         self.depth = 0
         self.frontier = 1
@@ -72,7 +73,7 @@ class Search:
         self.set_up()
 
     def set_up(self) -> None:
-        """What another engine needs besides."""
+        """Initialise a subclass's own state."""
 
     @property
     def states(self) -> int:
@@ -80,7 +81,7 @@ class Search:
 
     @property
     def odds(self) -> float | None:
-        """That a world was missed; None if that can't be."""
+        """The probability that a world was missed; None for an exact search."""
         return None
 
     def run(self) -> Result:
@@ -114,7 +115,7 @@ class Search:
         )
 
     def explore(self) -> None:
-        """Level by level, until something is broken, a bound is reached, or all is seen."""
+        """Expand level by level until a violation, a bound, or the end of the state space."""
         self.broken = self.checks.worlds(self.level)
         while self.level and self.broken is None and self.stopped is None:
             if self.bounds.depth is not None and self.depth >= self.bounds.depth:
@@ -125,7 +126,7 @@ class Search:
                 self.space.regroup(len(self.seen))
 
     def _expand(self, level: list[int]) -> int:
-        """Go on to the next level; says how many worlds are one step further away."""
+        """Expand one level, and return the number of new worlds."""
         space, seen = self.space, self.seen
         chunk = min(CHUNK, max(1, CHUNK * FEW**2 // len(space.behaviour.pids) ** 2))
         new: list[int] = []
@@ -135,7 +136,7 @@ class Search:
             try:
                 self.transitions += self.advance(part, space.table(), seen, new)
             except Raised as raised:
-                if self.symmetry is None:  # by other names it is no run
+                if self.symmetry is None:  # a path through renamed worlds is not a real trace
                     trace_back(space, self.path, part, raised)
                 raise
             fresh = new[checked:]
@@ -158,7 +159,7 @@ class Search:
         return self.checks.steps(expanded) or self.checks.worlds(new)
 
     def _images(self, world: int) -> list[int]:
-        """The world under other names.  There may be so many that one chunk takes too long."""
+        """Return the world's symmetric images. There may be many, so this checks the time limit."""
         if self.symmetry is None:
             return []
         seconds = self.bounds.seconds
@@ -167,7 +168,7 @@ class Search:
         return self.symmetry.images(world)
 
     def look_around(self) -> None:
-        """Are the bounds reached, or is there a proof by now?"""
+        """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
         self._check_bounds()
         for _ in self.symmetry.verify() if self.symmetry else ():
             self._check_bounds()
@@ -192,7 +193,7 @@ class Search:
         self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _try_proof(self, prover: Prover) -> None:
-        """Where there is no room for both, the proof yields."""
+        """Give the prover a turn. If memory does not suffice for both, the prover gives up."""
         memory = self.bounds.memory
 
         def crowded() -> bool:
@@ -209,11 +210,11 @@ class Search:
             prover.give_up("it needs more memory")
 
     def improvise(self, node: int) -> None:
-        """There is no use in remembering consequences for this node."""
+        """Stop caching the transitions of a node whose states rarely repeat."""
         (self.symmetry or self.space).improvise(node)
 
     def bytes(self) -> int:
-        """What is held in memory of the worlds."""
+        """Estimate the memory that the stored worlds use."""
         world = sys.getsizeof(next(reversed(self.seen)))
         worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
         return worlds + self.space.behaviour.bytes
@@ -228,11 +229,11 @@ class Search:
         return Violation.of(self.space.start, broken.property, trace, "shortest")
 
     def path(self, world: int) -> list[Move]:
-        """The moves from the first world to this one."""
+        """Return the moves from the initial world to this one."""
         return path(self.space, self.seen, world)
 
     def _true(self, symmetry: Symmetry, broken: Broken) -> Violation:
-        """By the true names.  Raises Asymmetric if the run breaks nothing by these."""
+        """Undo the renamings in a counterexample. Raises Asymmetric if it then violates nothing."""
         start = self.space.start
         try:
             actions = symmetry.path(self.seen, broken.world, broken.move)
@@ -245,7 +246,7 @@ class Search:
 
 @contextmanager
 def no_garbage() -> Iterator[None]:
-    """Worlds are integers, which make no cycles: to look for garbage only costs time."""
+    """Disable the cyclic garbage collector, which only costs time when worlds are integers."""
     was_on = gc.isenabled()
     gc.disable()
     try:

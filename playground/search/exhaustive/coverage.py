@@ -1,4 +1,4 @@
-"""What a clean search never tried: else "nothing breaks" may only mean "nothing happens"."""
+"""Coverage of a search. Without it, "no violation" might only mean that nothing happened."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ from playground.protocol.roles import kinds
 from playground.search.packed.behaviour import Behaviour
 
 MANY = 20_000
-"""More reactions than this are not run again to see which lines they take."""
+"""The maximum number of handler calls that are rerun to measure line coverage."""
 
 FEW = 2_000
-"""The same when the time is up already."""
+"""The lower maximum that applies once the time limit has passed."""
 
 
 class Line(NamedTuple):
@@ -34,7 +34,7 @@ class Line(NamedTuple):
 
 
 def never_taken(behaviour: Behaviour) -> tuple[str, ...]:
-    """The reactions that never had an effect: "Acceptor.accept on Accept"."""
+    """Return the handlers that never had an effect, as in "Acceptor.accept on Accept"."""
     return tuple(
         f"{role.__name__}.{handler} on {event.__name__}"
         for role in _roles(behaviour)
@@ -44,7 +44,7 @@ def never_taken(behaviour: Behaviour) -> tuple[str, ...]:
 
 
 def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
-    """The kinds of messages that honest nodes take, and of which there was no forgery."""
+    """Return the message types that correct nodes handle but that were never forged."""
     honest = [b[0].role for b in behaviour.bodies if b[0].role.pid not in behaviour.start.corrupt]
     taken = (e for node in honest for part in kinds(node) for e in part.handlers)
     messages = dict.fromkeys(e for e in taken if issubclass(e, Message))
@@ -52,7 +52,7 @@ def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
 
 
 def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
-    """The lines of code of the roles that no reaction runs; none if there are too many to try."""
+    """Return the lines of the roles that no handler call ran; () if there are too many calls."""
     searches = (*behaviour.earlier, behaviour)
     if sum(each.calls for each in searches) > (FEW if hurried else MANY):
         return ()
@@ -88,13 +88,13 @@ def _missing(code: CodeType, ran: set[int]) -> Iterator[Line]:
 
 
 def _roles(behaviour: Behaviour) -> list[type[Role]]:
-    """Of nodes and of their layers."""
+    """Return the role classes of all nodes and their layers."""
     nodes = (bodies[0].role for bodies in behaviour.bodies)
     return list(dict.fromkeys(type(part) for node in nodes for part in kinds(node)))
 
 
 def _codes(role: type[Role]) -> Iterator[CodeType]:
-    """The code of a role's methods, its own and inherited ones."""
+    """Yield the code objects of a role's own and inherited methods."""
     for base in role.__mro__:
         if base is Role:
             return

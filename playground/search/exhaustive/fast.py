@@ -1,11 +1,11 @@
-"""The same search on arrays of words, many worlds at a time; it needs numpy.
+"""A vectorised breadth-first search, which needs numpy.
 
-A world is a column of 64-bit words.  The tables of consequences are those of the exact search: the
-bits that a node's next steps depend on are looked up for a whole chunk of worlds, and their
-differences added, word by word, as no field crosses words.
+A world is a column of 64-bit words. The transition tables are those of the exact search: the bits
+that determine a node's next steps are looked up for a whole chunk of worlds, and the deltas are
+added word by word, which works because no field crosses a word boundary.
 
-Of the worlds seen it remembers 64 bits each, in which two may agree by chance: then one of them is
-taken for seen.  With n states that happens with odds of about n*n / 2**65.
+Only a 64-bit fingerprint of each visited world is stored, so a collision makes the search skip a
+world. With n states, its probability is about n*n / 2**65.
 """
 
 from __future__ import annotations
@@ -37,22 +37,23 @@ from playground.search.properties.checks import Broken, Checks
 from playground.search.traces.trace import move_to, trace_back
 
 CHUNK = 1 << 15
-"""Worlds that are taken a step further together."""
+"""The number of worlds that are expanded together."""
 
 WORD = (1 << 64) - 1
 
 
 def refuse_unfit(space: Space) -> None:
-    """Raises Unfit."""
+    """Raise Unfit if the model needs a feature that arrays do not support."""
     if not isinstance(space.network, PackedBag):
-        raise Unfit("links that keep their order" if space.fifo else "properties of histories")
+        raise Unfit("FIFO links" if space.fifo else "properties of histories")
     if space.rounds or space.timed:
         raise Unfit("rounds" if space.rounds else "clocks")
 
 
 class Level(NamedTuple):
-    """Worlds of one depth: their words, fingerprints, and the numbers of the worlds before them,
-    all worlds being numbered in the order in which they were seen."""
+    """The worlds at one depth: their words, their fingerprints, and their parents' indices in order
+    of discovery.
+    """
 
     rows: Words
     prints: Words
@@ -63,18 +64,18 @@ class Level(NamedTuple):
 
 
 class FastSearch(Search):
-    """As `Search`; see there."""
+    """A `Search` on numpy arrays that stores fingerprints instead of whole worlds."""
 
     @property
     def odds(self) -> float:
-        """That two of the worlds had the same fingerprint, and one was not looked at."""
+        """The probability that a fingerprint collision hid a world."""
         return self._count**2 / 2**65
 
     def set_up(self) -> None:
         space = self.space
         refuse_unfit(space)
         if self.symmetry is not None:
-            raise Unfit("nodes that are interchanged")
+            raise Unfit("symmetry reduction")
         self.grown = isinstance(space.network, Grown)
         self._prints = Numbers(16)
         self._levels: list[Level] = []
@@ -108,7 +109,7 @@ class FastSearch(Search):
                 self.space.regroup(self._count)
 
     def print_of(self, after: int, before: int) -> int:
-        """What a step adds to the fingerprint: each field counts with a number of its own."""
+        """Return a step's fingerprint delta. The fingerprint is a weighted sum of the fields."""
         ends, total, rest = self.space.bits.starts, 0, after ^ before
         while rest:
             at = ends[bisect_right(ends, (rest & -rest).bit_length() - 1) - 1]
@@ -119,7 +120,7 @@ class FastSearch(Search):
         return total & WORD
 
     def _next(self, level: Level) -> None:
-        """Adds the worlds that are one step further away."""
+        """Expand a level, and append the next one."""
         start = self._count - len(level.parents)
         parts: list[Level] = []
         size = len(level.parents)
@@ -149,7 +150,7 @@ class FastSearch(Search):
         )
 
     def _advance(self, part: Level, number: int) -> Level:
-        """The worlds that come of these and were not seen before."""
+        """Return the unvisited successors of these worlds."""
         found = [(group, group.find(part.rows)) for group in self._table()]
         words = self.words
         rows = widened(part.rows, words)
@@ -201,7 +202,7 @@ class FastSearch(Search):
         return list(groups.values())
 
     def _worlds(self, rows: Words) -> Broken | None:
-        """The first of these worlds in which something is broken."""
+        """Return the first violation in these worlds, if any."""
         while True:
             if self.checks.read != self._read:
                 self._read, self._asked = self.checks.read, Numbers()
@@ -231,7 +232,7 @@ class FastSearch(Search):
         return [move_to(self.space, a, b) for a, b in pairwise(worlds)]
 
     def _find(self, world: int) -> tuple[int, int]:
-        """Its depth, and where it stands there."""
+        """Return a world's depth and its index in that level."""
         for depth, level in reversed(list(enumerate(self._levels))):
             words = np.array(split(world, len(level.rows)), np.uint64)
             if not world >> 64 * len(words):
@@ -242,7 +243,7 @@ class FastSearch(Search):
 
 
 class Group:
-    """What some nodes may do next, by the bits that it depends on, as arrays."""
+    """The transition table of a group of nodes as arrays, keyed by the bits it depends on."""
 
     def __init__(self, search: FastSearch, situations: Situations) -> None:
         self.mask = 0
@@ -259,7 +260,7 @@ class Group:
         self.sent.widen(words)
 
     def find(self, rows: Words) -> Indices:
-        """Which of its situations each of these worlds is in."""
+        """Return each world's index in the table."""
         return found(self._lookup, digest(rows, self.mask), rows, self._learn)
 
     def _learn(self, world: int) -> int:
@@ -285,8 +286,9 @@ class Group:
 
 
 class Steps:
-    """Finds the worlds of which properties of steps have to be asked: of each kind of step, from
-    each that they can tell apart, one."""
+    """Checks step properties on one representative of each class of steps that they can
+    distinguish.
+    """
 
     def __init__(self, checks: Checks) -> None:
         self._checks = checks
@@ -294,7 +296,7 @@ class Steps:
         self._forget()
 
     def broken(self, rows: Words) -> Broken | None:
-        """The first step from one of these worlds that breaks something."""
+        """Return the first violation by a step from these worlds, if any."""
         while self._checks.of_steps:
             watched, table = self._checks.watched()
             if watched != self._watched:
@@ -330,8 +332,7 @@ class Steps:
 
 
 def found(lookup: Lookup, marks: Words, rows: Words, learn: Callable[[int], int]) -> Indices:
-    """What stands in the table for each of these worlds, which is learnt first where it is
-    missing."""
+    """Look up each world in the table, computing missing entries with `learn`."""
     which = lookup.find(marks)
     missing = np.flatnonzero(which < 0)
     if len(missing):

@@ -1,4 +1,4 @@
-"""Sets and tables of 64-bit numbers that are asked for many at a time."""
+"""Hash sets and tables of 64-bit numbers with vectorised operations."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HALF = np.uint64(32)
 
 
 def salt(n: int) -> int:
-    """An odd number of 64 bits that looks like any other (splitmix64)."""
+    """Return a pseudorandom odd 64-bit number (splitmix64)."""
     z = (n + 1) * 0x9E3779B97F4A7C15 & (1 << 64) - 1
     z = (z ^ z >> 30) * 0xBF58476D1CE4E5B9 & (1 << 64) - 1
     z = (z ^ z >> 27) * 0x94D049BB133111EB & (1 << 64) - 1
@@ -22,8 +22,9 @@ def salt(n: int) -> int:
 
 
 def digest(rows: Words, mask: int = -1) -> Words:
-    """A number for each column of words, of the bits under `mask`; never 0.  A further word of
-    zeros changes nothing."""
+    """Hash the bits under `mask` in each column. A hash is never 0, and is unchanged by additional
+    zero words.
+    """
     total = np.zeros(rows.shape[1], np.uint64)
     for k, row in enumerate(rows):
         bits = mask >> 64 * k & (1 << 64) - 1
@@ -38,7 +39,7 @@ def digest(rows: Words, mask: int = -1) -> Words:
 
 
 class Numbers:
-    """A set.  Each number stands at its first bits, or as near behind as there is room."""
+    """A hash set with linear probing, indexed by each number's high bits."""
 
     def __init__(self, bits: int = 12) -> None:
         self.count = 0
@@ -49,7 +50,7 @@ class Numbers:
         return self._held.nbytes + self._claims.nbytes
 
     def add(self, numbers: Words) -> Indices:
-        """Where the new ones stand among `numbers`, each once, in order.  None of them is 0."""
+        """Add nonzero numbers, and return the sorted indices of the new ones' first occurrences."""
         while 3 * (self.count + len(numbers)) > 2 * len(self._held):
             self._grow()
         new = self._insert(numbers)
@@ -77,7 +78,7 @@ class Numbers:
             free = np.flatnonzero(there == 0)
             if len(free):
                 at, who = places[free], todo[free]
-                claims[at[::-1]] = who[::-1]  # of several that want a place the first gets it
+                claims[at[::-1]] = who[::-1]  # the first claim on a slot wins
                 won = free[claims[at] == who]
                 held[places[won]] = wanted[won]
                 found.append(todo[won])
@@ -89,14 +90,14 @@ class Numbers:
 
 
 class Lookup:
-    """A table from numbers to small numbers."""
+    """A hash table from 64-bit numbers to small integers."""
 
     def __init__(self) -> None:
         self._known: dict[int, int] = {}
         self._make(8)
 
     def find(self, numbers: Words) -> Indices:
-        """What stands there for each; -1 for nothing."""
+        """Return the value for each number, or -1 if it is missing."""
         last = len(self._keys) - 1
         places = (numbers >> np.uint64(64 - self._bits)).astype(np.int64)
         there = self._keys[places]
@@ -134,7 +135,7 @@ class Lookup:
 
 
 class Rows:
-    """Columns of words that grow at the end."""
+    """A growable array of columns of words."""
 
     def __init__(self, words: int, kind: npt.DTypeLike = np.uint64) -> None:
         self._held = np.zeros((words, 64), kind)
@@ -156,18 +157,18 @@ class Rows:
 
 
 def widened(rows: Words, words: int) -> Words:
-    """The same with words of zeros behind, so that there are so many."""
+    """Pad each column with zero words to the given length."""
     more = words - len(rows)
     return np.concatenate([rows, np.zeros((more, rows.shape[1]), rows.dtype)]) if more else rows
 
 
 def split(world: int, words: int) -> list[int]:
-    """Its words, the lowest first."""
+    """Split a world into 64-bit words, lowest first."""
     return [world >> 64 * k & (1 << 64) - 1 for k in range(words)]
 
 
 def packed(rows: Words) -> list[int]:
-    """The worlds of these columns, as single numbers."""
+    """Join each column of words into one integer."""
     size = 8 * len(rows)
     data = np.ascontiguousarray(rows.T, dtype="<u8").tobytes()
     return [int.from_bytes(data[at : at + size], "little") for at in range(0, len(data), size)]

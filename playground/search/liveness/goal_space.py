@@ -1,4 +1,4 @@
-"""The steps of a search that asks whether a goal can still be reached."""
+"""The state space of a search that checks whether a goal remains reachable."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from playground.search.packed.space import Space
 HARMLESS = Deliver | Fire | Ask | Recover | Tick | Elapse
 
 Standing = tuple[bool, tuple[Pid | None, ...]]
-"""Whether a node is up, and whom its detectors follow: all that an oracle looks at."""
+"""Whether a node is down, and its detectors' leaders: all that the oracle depends on."""
 
 
 class GoalSpace(Space):
-    """What may happen, and what may still happen when nothing goes wrong any more.
+    """A state space that also offers the subset of fault-free transitions.
 
-    A goal can need what safety never misses: so nothing that arrives is left out, and what is on
-    its way to a node that is down may be lost.  Failure detectors are told the truth in the end.
+    A goal may depend on steps that are irrelevant to safety, so no delivery is omitted, and
+    messages to a crashed node may be lost. Failure detectors eventually receive correct reports.
     """
 
     def __init__(
@@ -46,7 +46,7 @@ class GoalSpace(Space):
         )
 
     def begun(self, world: World, crashed: Pid | None) -> int:
-        """The integer of a world in which all has been asked, and this node has crashed over it."""
+        """Pack a world after the inputs, charging the budget for a node that crashed during one."""
         if crashed is None:
             return self.pack(world)
         budget = self._crash[self.pids.index(crashed)]
@@ -54,7 +54,7 @@ class GoalSpace(Space):
         return self.pack(world) - (1 << budget.at)
 
     def too_many_down(self, world: int) -> bool:
-        """At the same time."""
+        """Return whether more nodes are down at once than allowed."""
         if self._most_down >= len(self._counted):
             return False
         return sum(self._standing(i, world)[0] for i in self._counted) > self._most_down
@@ -63,7 +63,7 @@ class GoalSpace(Space):
         return super().table() + self._told_to_all()
 
     def without_faults(self) -> Table:
-        """The same without crashes, losses, copies, forgeries and drifts."""
+        """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
         own = [(self.mask(i), situations) for i, situations in enumerate(self._harmless)]
         everybody = [(-1, self._harmless_to_all)] if self.rounds or self.timed else []
         return own + everybody + self._told_to_all()
@@ -77,7 +77,7 @@ class GoalSpace(Space):
         return [(-1, self._oracle)] if self._trusting else []
 
     def _truth(self, world: int) -> Steps:
-        """What an oracle that makes no mistakes says next."""
+        """Return the steps in which a perfect oracle informs a node."""
         found: Steps = ()
         for i, asks in self._news(world):
             hearing = self._hearing.get((i, asks))
@@ -88,7 +88,7 @@ class GoalSpace(Space):
         return found
 
     def _news(self, world: int) -> list[tuple[int, tuple[Ask, ...]]]:
-        """What there is to say to each node."""
+        """Return the perfect oracle's reports for each node."""
         standings = tuple([self._standing(i, world) for i in range(len(self.pids))])
         news = self._truths.get(standings)
         if news is None:
@@ -110,7 +110,7 @@ class GoalSpace(Space):
         return self._compiled(self._hear(i, asks, bits))
 
     def _hear(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
-        """What is news to it."""
+        """Yield the moves for those reports that change something at node `i`."""
         number = self.bodies[i].of(bits)
         heard = (self._local(i, bits, number, ask, 0) for ask in asks)
         return (move for move in heard if move.delta or move.sent)

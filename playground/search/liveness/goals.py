@@ -1,5 +1,4 @@
-"""Can a goal still be reached, whatever has happened?  Finds the shortest way into a dead end, or a
-circle."""
+"""Checks that a goal remains reachable, by searching for a dead end or a livelock."""
 
 from __future__ import annotations
 
@@ -25,13 +24,14 @@ from playground.search.start import narrowed, refuse_nonsense
 from playground.search.traces.trace import path
 
 CIRCLES = 5.0
-"""The time that is given to a search for circles is such a part of all, and at most a second until
-one is found."""
+"""The livelock search gets 1/CIRCLES of the time limit, and at most a second once it has found a
+cycle.
+"""
 
 FEW = 2_000
-"""So many worlds are nearby."""
+"""The number of states in the first, shallow search for a dead end."""
 
-BLOCKED = Clash("blocked: whatever happens from here on, it is not reached")
+BLOCKED = Clash("blocked: it is unreachable from here")
 
 
 def hopeless(
@@ -43,9 +43,9 @@ def hopeless(
     copies: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
-    """A run into a dead end; if there is none nearby, one that goes round for ever, without faults;
-    if there is none either, a dead end further away.  Raises what `run` raises, and
-    HandlerFailed."""
+    """Search for a nearby dead end, then for a fault-free livelock, then for any dead end. Raises
+    the same errors as `run`, and HandlerFailed.
+    """
     few = FEW if bounds.states is None else min(FEW, bounds.states)
     began = time.monotonic()
     result = dead_end(
@@ -79,11 +79,13 @@ def dead_end(
     copies: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
-    """A shortest run to a world from which nothing that happens without further faults leads to the
-    goal: if there is one, without more crashes than the model allows.  What is asked comes first.
-    Worlds that the bounds leave unexplored count as hopeful, so a dead end is one within any
-    bounds; but a goal that is missed since a budget of timers is spent is no dead end, so leave
-    them unbounded.  Raises what `run` raises."""
+    """Find a shortest trace to a world from which no fault-free path reaches the goal.
+
+    All inputs come first, and traces within the model's crash bound are preferred. Unexplored
+    worlds are assumed to reach the goal, so a reported dead end is real whatever the bounds. An
+    exhausted timer budget would look like a dead end, so leave timers unbounded. Raises the same
+    errors as `run`.
+    """
     start = narrowed(start, (goal,))
     refuse_nonsense(start, faults, bounds, copies)
     behaviour = Behaviour(start)
@@ -102,7 +104,7 @@ def _searched(
     behaviour: Behaviour, goal: Property, faults: Faults, bounds: Bounds, copies: bool,
     progress: Callable[[Progress], None], clock: float, most_down: int,
 ) -> Result:  # fmt: skip
-    """With so many nodes down at the same time, at most."""
+    """Search for a dead end with at most `most_down` nodes down at once."""
     initial = list(begun(behaviour.start, faults))
     behaviour.note(initial[0].node_steps)
     widths = Widths()
@@ -123,7 +125,7 @@ def _searched(
 
 
 class _Search(Search):
-    """Every world up to the goal, and then which of them lead there."""
+    """Explores all worlds up to the goal, then computes which of them can reach it."""
 
     space: GoalSpace
     merges = True
@@ -144,7 +146,7 @@ class _Search(Search):
         self.cycle = 0
         self.hopeful: set[int] = set()
         self.initial = {space.begun(b.world, b.crashed): b.actions for b in initial}
-        self.level = list(self.initial)[:1]  # a crash over what is asked takes a step
+        self.level = list(self.initial)[:1]  # a crash during an input counts as one step
         self.seen = dict.fromkeys(self.level)
 
     def run(self) -> Result:
@@ -159,7 +161,7 @@ class _Search(Search):
             self.broken = Broken(self.goal, BLOCKED, doomed)
 
     def _expand(self, level: list[int]) -> int:
-        """A goal that lasts need not be looked beyond; nor need more crashes than are allowed."""
+        """Expand a level, skipping worlds where a lasting goal holds or too many are down."""
         beyond = {world for world in level if self._is_settled(world)}
         self.hopeful |= beyond
         if (spans := self.space.spans) is not None:
@@ -180,7 +182,7 @@ class _Search(Search):
         return self.space.too_many_down(world)
 
     def _first_without_hope(self) -> int | None:
-        """Hope spreads backwards along the steps, until no world is left that leads to any."""
+        """Propagate reachability backwards to a fixed point, and return the first dead end."""
         hopeful, space = self.hopeful, self.space
         hopeless = [world for world in self.seen if world not in hopeful]
         spread = True
@@ -199,7 +201,7 @@ class _Search(Search):
         return hopeless[0] if hopeless else None
 
     def path(self, world: int) -> list[Move]:
-        """The moves from the first world to this one, with what was asked as the first."""
+        """Return the moves to this world, starting with the inputs as one move."""
         moves = path(self.space, self.seen, world)
         while (before := self.seen[world]) is not None:
             world = before

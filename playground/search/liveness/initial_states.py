@@ -1,4 +1,4 @@
-"""Worlds in which all inputs have come, with and without a crash over one of them."""
+"""The worlds after all inputs, with and without a crash during one of them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from playground.search.faults import Faults
 
 
 class InitialState(NamedTuple):
-    """What has been asked, and the world then; `crashed`: who went down over it."""
+    """A world after the inputs, with their actions and the node that crashed during one, if any."""
 
     world: World
     actions: tuple[Action, ...] = ()
@@ -22,9 +22,10 @@ class InitialState(NamedTuple):
 
 
 def begun(start: World, faults: Faults) -> Iterator[InitialState]:
-    """All that is asked has been asked: first without a fault, then with a crash in the middle of
-    any of it.  Who lies, or is down, is asked nothing; nor is anybody whom it would not change: it
-    has been asked before, or it is too late."""
+    """Yield the world after all inputs, first without faults and then with a crash at each point
+    inside an input's step. Inputs to corrupted or crashed nodes are skipped, as are those that
+    change nothing.
+    """
     asks = [action for action in faults.extra if isinstance(action, Ask)]
     yield _asked(InitialState(start), asks)
     able = mortal(start, faults.crashes)

@@ -1,7 +1,7 @@
-"""Runs that go round for ever, though everything that is sent arrives and every timer fires.
+"""Finds livelocks: runs that cycle forever although every message arrives and every timer fires.
 
-Ballots only grow, so a world never comes back as it was; it comes back modulo the ranks of its
-ballots (`playground.core.ranks`).
+Ballots only grow, so worlds are compared modulo the ranks of their ballots
+(`playground.core.ranks`).
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ from playground.protocol import Choice, Clash, Property
 from playground.search.result import Bounds, Violation
 
 STEPS = 120
-"""How long a walk is, at most."""
+"""The maximum length of a walk."""
 
 CHOICES = 3
-"""A walk with more choices than this for each node is given up: a fair circle has none."""
+"""A walk is abandoned after this many choices per node, since a fair cycle contains none."""
 
 LONG = 5
-"""To find any circle is worth so many times the time for a shorter one."""
+"""The factor by which the time limit is extended until a first cycle is found."""
 
 
 class Circle(NamedTuple):
-    """A run, and how many of its last steps go round."""
+    """A lasso: a trace whose last `length` steps form a cycle."""
 
     trace: tuple[Action, ...]
     length: int
@@ -43,10 +43,11 @@ def livelock(
     walks: int = 400,
     seed: int = 0,
 ) -> Violation | None:
-    """A run without faults that avoids the goal and goes round in a circle, fairly: what is in
-    flight when the circle begins arrives in it, and the timers that are set then fire.  Found by
-    random walks, so that None only says that none was found.  `start` must observe what the goal
-    sees."""
+    """Find a fault-free run that avoids the goal and ends in a fair cycle.
+
+    The cycle delivers every message and fires every timer that is pending at its start. It is found
+    by random walks, so None proves nothing. `start` must record the goal's observations.
+    """
     random = Random(seed)
     began = time.monotonic()
     best: Circle | None = None
@@ -58,9 +59,9 @@ def livelock(
             break
     if best is None:
         return None
-    said = f"livelock: the last {best.length} steps lead to where they began"
+    said = f"livelock: the last {best.length} steps return to the same state"
     found = Violation.of(start, goal, best.trace, "circle")
-    return replace(found, verdict=Clash(f"{said}, but for the ranks of ballots"))
+    return replace(found, verdict=Clash(f"{said}, apart from higher ballot numbers"))
 
 
 def _walk(start: World, goal: Property, random: Random, steps: int) -> Circle | None:
@@ -92,8 +93,9 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Circle | 
 def _step_aside(
     world: World, goal: Property, ages: dict[Envelope, int], random: Random
 ) -> tuple[Action, World] | None:
-    """A step that does not lead to the goal, if there is one.  Mostly what was sent last, or first:
-    so conversations come to their point, and then others step in between."""
+    """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
+    message, so that one exchange advances before another interferes.
+    """
     possible = list(enabled(world))
     random.shuffle(possible)
     age = {a: ages[a.envelope] if isinstance(a, Deliver) else 0 for a in possible}
@@ -110,8 +112,9 @@ def _step_aside(
 
 
 def _fair(world: World, circle: Sequence[Action]) -> bool:
-    """Does everything happen in the circle that waits to happen when it begins?  Where a node
-    chooses it does not go round for ever: some time it turns out otherwise."""
+    """Return whether the cycle handles everything pending at its start. A cycle with a choice is
+    unfair, because the choice eventually has another outcome.
+    """
     if any(map(_is_choice, circle)):
         return False
     arrived = Counter(a.envelope for a in circle if isinstance(a, Deliver))

@@ -1,4 +1,4 @@
-"""What a failure detector that makes no mistakes would say of a world."""
+"""The reports that a perfect failure detector would give in a world."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from playground.protocol.roles import stack
 
 
 def beliefs(node: Role) -> dict[str, type[Oracle]]:
-    """What a node, or a layer of it, takes from an oracle, by the word of the notation."""
+    """Return the oracle inputs that a node or its layers handle, by command name."""
     kinds = [kind for _, part in stack(node) for kind in part.handlers]
     return {kind.label: kind for kind in kinds if issubclass(kind, Oracle)}
 

@@ -1,4 +1,4 @@
-"""Worlds that come back with higher ballots or rounds, so that a goal search can end."""
+"""Detects worlds that repeat with higher ballots or rounds, so that a goal search terminates."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from playground.search.packed.networks import Seen
 from playground.search.packed.space import Space
 
 DEEP = 24
-"""Steps after which worlds are compared.  That is slow, and early ones hardly repeat."""
+"""The depth from which worlds are compared. Comparing is slow, and early worlds rarely repeat."""
 
 NARROW = 300
-"""A level of more worlds is not compared: a search that goes round stays narrow."""
+"""The maximum size of a level that is compared; a search that only cycles stays narrow."""
 
 
 class Shifts:
-    """same  for a world that repeats an earlier one, that one"""
+    """Merges shifted worlds. `same` maps each repeated world to its first occurrence."""
 
     def __init__(self, space: Space) -> None:
         self.same = dict[int, int]()
@@ -31,7 +31,7 @@ class Shifts:
         self._period = lcm(len(space.pids), *(n + k for n in roles.values() for k in traitors))
 
     def new(self, level: list[int], depth: int) -> list[int]:
-        """Those of these worlds that are not known to repeat another."""
+        """Return the worlds of a level that are not known to repeat an earlier one."""
         if depth < DEEP or len(level) > NARROW or self._space.timed:
             return level
         for world in level:
@@ -41,7 +41,7 @@ class Shifts:
         return [world for world in level if world not in self.same]
 
     def cycle(self, seen: Seen, reached: Collection[int]) -> int:
-        """The steps of a run that avoids these worlds and repeats its first; 0 if none is known."""
+        """Return the length of a cycle that avoids the `reached` worlds, or 0 if none is known."""
         for world, first in self.same.items():
             steps = 0
             while world not in reached and (before := seen[world]) is not None:

@@ -1,8 +1,8 @@
-"""What a node does by itself, remembered: a handler runs once for each state and event.
+"""Memoized node transitions: a handler runs once for each node state and event.
 
-A node sees nothing of the world but its own fields and the event.  So its part of a step is what
-`core.perform` makes of a world in which there is nothing else, and it never has to be asked twice.
-Each question is put to it twice on the first occasion, to see that the answer is the same.
+A node sees only its own fields and the event, so its part of a step is the result of `core.perform`
+on a world that contains nothing else, and can be cached. A new transition is computed twice to
+check that the handler is deterministic.
 """
 
 from __future__ import annotations
@@ -46,29 +46,27 @@ from playground.values import replace as replace_record
 R = TypeVar("R", bound=Role)
 
 CALLS = Deliver | Fire | Ask | Recover | Tick
-"""What runs a handler."""
+"""The actions that run a handler."""
 
 SAMPLE = 16
-"""When there are too many to remember, each 16th reaction is asked for twice."""
+"""When only a sample is checked for determinism, it is one in this many transitions."""
 
 FRUITLESS = 20_000
-"""If a node is called so often, and there are not even two worlds for each call, memory is in
-vain."""
+"""Caching stops for a node after this many calls if there are fewer than two worlds per call."""
 
 INDEX = 250
-"""Bytes by which a body is found again."""
+"""The estimated bytes of a node state's index entry."""
 
 REACTION = 700
-"""Bytes of one that is remembered, and of the consequences that are."""
+"""The estimated bytes of a cached transition, including the steps compiled from it."""
 
 
 Due = tuple[Timer, Instant]
-"""A timer, and when it goes off by the clock of its node."""
+"""A timer and its due time on the node's local clock."""
 
 
 class Body(NamedTuple):
-    """All of a world that belongs to one node.  Its clock, and when its timers are due, are None
-    and empty where there is no time."""
+    """One node's part of a world. In an untimed model, `clock` is None and `due` is empty."""
 
     role: Role
     timers: frozenset[Timer] = frozenset()
@@ -80,47 +78,49 @@ class Body(NamedTuple):
 
     @property
     def options(self) -> tuple[Timer, ...]:
-        """What it has to choose from before it does anything else."""
+        """The options of the node's pending choice."""
         if not _has_options(self.timers):
             return ()
         return tuple(sorted((t for t in self.timers if isinstance(t.bare, Choice)), key=repr))
 
     def wait(self, timer: Timer) -> Instant:
-        """The local time at which a timer is due."""
+        """Return the local time at which a timer is due."""
         return next(when for t, when in self.due if t == timer)
 
 
 class Reaction(NamedTuple):
-    """body: a number; effects: how many there were, of which a crash may cut off the last."""
+    """A node's transition: the index of its next state, its observations and messages, and the
+    number of its effects, after any of which it may crash.
+    """
 
     body: int
     facts: Facts | None  # None: nothing was observed
-    told: Traces  # (): nothing was told
+    told: Traces  # (): no trace grew
     sent: tuple[Envelope, ...]
     effects: int
 
 
 Reactions = dict[tuple[int, Action, Instant | None], Reaction]
-"""By the body, and what is put to it when."""
+"""The transition cache, keyed by node state, action and time."""
 
 
 class Behaviour:
-    """The bodies of all nodes, numbered in the order of their discovery, and their reactions.
+    """The states of all nodes, numbered in order of discovery, and their transitions.
 
-    calls     how many different events were put to a node in how many different states
-    effective which kinds of events ever had an effect at which roles
-    forged    which kinds of messages could ever be forged
-    trusting  only some questions are put twice, as another search has tested the handlers
+    calls      the number of distinct (node state, event) pairs handled
+    effective  the (role, event type) pairs that ever had an effect
+    forged     the message types that could be forged
+    trusting   check only a sample for determinism, because another search has checked the handlers
     """
 
     def __init__(self, start: World, trusting: bool = False) -> None:
         self._trusting = trusting
-        self._ignored = set[Action]()  # the last time
+        self._ignored = set[Action]()  # deliveries that had no effect last time
         self.start = start
         self.pids = start.rules.pids
-        roomy = replace(start.rules.model, capacity=None)  # a node does not see what its links hold
-        # A trace may leave out what means nothing after what came before, and a node alone does not
-        # know that.  So here it tells all, and the history picks.
+        roomy = replace(start.rules.model, capacity=None)  # a node cannot see its links
+        # A trace may omit events depending on earlier ones, which a single node cannot know. So
+        # record every event here, and let the history filter them.
         heard = tuple(
             Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in start.rules.observed
         )
@@ -142,7 +142,7 @@ class Behaviour:
         self.no_facts, self.no_traces = self.seen(self._unseen, frozenset())
         self._forgetful: set[int] = set()
         self._reactions: list[Reactions] = [{} for _ in self.pids]
-        self._asked: list[tuple[int, int, Action, Instant | None]] = []  # as remembered
+        self._asked: list[tuple[int, int, Action, Instant | None]] = []  # the cached transitions
         self._elsewhere: dict[tuple[int, int, Action, Instant | None], None] = {}
         self._parts: dict[tuple[int, int, type[Role]], list[tuple[Any, bool]]] = {}
         self._clocks = start.time.clocks if start.time else None
@@ -150,7 +150,7 @@ class Behaviour:
             self.body_id(i, body)
 
     def split(self, world: World) -> list[Body]:
-        """What belongs to each node."""
+        """Split a world into the states of its nodes."""
         return [self._body(world, pid) for pid in self.pids]
 
     @property
@@ -158,13 +158,13 @@ class Behaviour:
         return sum(self._calls)
 
     def restless(self, states: int) -> frozenset[int]:
-        """The nodes that have about as many states as there are worlds."""
+        """Return the nodes that have about as many states as there are worlds."""
         new = {i for i, calls in enumerate(self._calls) if calls > FRUITLESS and 2 * calls > states}
         return frozenset(new - self._forgetful)
 
     @property
     def bytes(self) -> int:
-        """About how much memory the bodies take, and what is remembered of their reactions."""
+        """The estimated memory of the node states and their cached transitions."""
         held = 0
         for bodies, reactions in zip(self.bodies, self._reactions, strict=True):
             held += len(bodies) * (INDEX + _weight(bodies[-1])) + len(reactions) * REACTION
@@ -178,24 +178,23 @@ class Behaviour:
             raise SearchError(said) from error
 
     def seen(self, ghosts: tuple[Any, ...], spoken: frozenset[Any]) -> tuple[Facts, Traces]:
-        """What was observed, apart: sets that grow, and what was told in order."""
+        """Split the observations into sets of facts and ordered traces."""
         facts = (*(ghosts[k] for k in self._sets), spoken)
         return facts, tuple(ghosts[k] for k in self._traces)
 
     def place(self, observation: Observation[Any]) -> int:
-        """Where among the sets, or the traces, this observation is."""
+        """Return an observation's index among the sets, or among the traces."""
         k = self.start.rules.observed.index(observation)
         return (self._traces if k in self._traces else self._sets).index(k)
 
     def ghosts(self, facts: Facts, told: Traces) -> tuple[Any, ...]:
-        """The inverse, but for signatures."""
+        """Join sets and traces into `World.ghosts`; the inverse of `seen`, without signatures."""
         parts = dict(zip(self._sets, facts[:-1], strict=True))
         parts |= dict(zip(self._traces, told, strict=True))  # type: ignore[arg-type]
         return tuple(parts[k] for k in sorted(parts))
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
-        """What node `i` makes of `action` when it is in this state, at this time.  Raises Raised if
-        a handler does."""
+        """Return node `i`'s transition on `action` in this state and time. Raises Raised."""
         key = body, action, now
         reaction = self._reactions[i].get(key)
         if reaction is None:
@@ -215,18 +214,17 @@ class Behaviour:
         return Reaction(after, facts if any(facts) else None, told if any(told) else (), (), 0)
 
     def forget(self, i: int) -> None:
-        """From now on no reaction of this node is remembered, as none comes up again; and only some
-        are asked for twice."""
+        """Stop caching this node's transitions, and check only a sample for determinism."""
         self._forgetful.add(i)
         self._reactions[i].clear()
         self._asked = [question for question in self._asked if question[0] != i]
 
     def fused(self, i: int, body: int, after: int) -> int:
-        """The same state, but that its next step ends after so many effects in a crash."""
+        """Return the same state with a crash point after `after` effects of the next step."""
         return self.body_id(i, self.bodies[i][body]._replace(fuse=after))
 
     def parts(self, i: int, body: int, role: type[R]) -> list[tuple[R, bool]]:
-        """The node and its layers that are of this role, each with whether the node is down."""
+        """Return the node and its layers that have this role, each with whether it is down."""
         found = self._parts.get((i, body, role))
         if found is None:
             whole = self.bodies[i][body]
@@ -235,29 +233,29 @@ class Behaviour:
         return found
 
     def asked(self) -> Iterator[tuple[int, Body, Action, Instant | None]]:
-        """The questions that it remembers: the node, its state, what was put to it, and when."""
+        """Yield (node, state, action, time) for each cached transition."""
         return ((i, self.bodies[i][body], action, now) for i, body, action, now in self._asked)
 
     def asked_since(self, count: int) -> list[tuple[int, int, Action, Instant | None]]:
-        """The same after the first `count`, with the numbers of the states."""
+        """Return the cached transitions after the first `count`, with states as indices."""
         return self._asked[count:]
 
     def hear(self, i: int, body: Body, action: Action, now: Instant | None) -> None:
-        """Somebody else has put this question."""
+        """Record, for coverage, a transition that another process has explored."""
         question = self.body_id(i, body), action, now
         if question not in self._reactions[i] and (i, *question) not in self._elsewhere:
             self._elsewhere[i, *question] = None
             self._calls[i] += isinstance(action, CALLS)
 
     def rerun(self) -> None:
-        """Put every question once more, for somebody who watches the handlers."""
+        """Run every recorded transition again, so that a tracer can measure line coverage."""
         for i, body, action, now in [*self._asked, *self._elsewhere]:
             self._perform(i, self.bodies[i][body], action, now)
 
     def alone(
         self, i: int, body: Body, network: Network | None = None, now: Instant | None = None
     ) -> World:
-        """A world with nothing in it but this node: the others are down, and hear no tick."""
+        """Build a world in which only this node is up, so that no other node handles a tick."""
         start, pid = self.start, self.pids[i]
         others = frozenset(self.pids) - {pid}
         return World(
@@ -321,7 +319,7 @@ class Behaviour:
     def _repeats(
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
     ) -> bool:
-        """Whether the handlers do the same when they run again."""
+        """Return whether running the handlers again gives the same steps."""
         if isinstance(action, Deliver) and steps and now is None and body.fuse is None:
             with suppress(HandlerFailed):
                 return tuple(delivery_steps(body.role, action.envelope)) == steps
@@ -329,7 +327,7 @@ class Behaviour:
         return self._perform(i, body, action, now)[-1] == steps
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
-        """Most arrivals in a proof have no effect, and that can be seen without making a world."""
+        """Check cheaply whether a delivery has no effect, which is true of most in a proof."""
         if arrival not in self._ignored or body.fuse is not None or self.start.tampered:
             return False
         if ignores(body.role, arrival.envelope, self._rules.observed):
@@ -338,7 +336,7 @@ class Behaviour:
         return False
 
     def note(self, node_steps: Iterable[NodeStep]) -> None:
-        """Which kinds of events had an effect, also between the layers of a node."""
+        """Record which event types had an effect, including events between a node's layers."""
         for h in node_steps:
             effects = list(h.effects)
             events: list[Event | None] = [h.event] if effects or h.after != h.before else []
@@ -377,13 +375,13 @@ def _times(world: World, pid: Pid) -> tuple[Clock | None, frozenset[Due]]:
 
 
 def _weight(body: Body) -> int:
-    """About how many bytes it takes; what its fields hold may be shared with others."""
+    """Estimate a node state's bytes, although its fields' values may be shared."""
     state = vars(body.role)
     return sum(map(getsizeof, (body, body.role, state, body.timers, body.due, *state.values())))
 
 
 def _unhashable(role: Role) -> str:
-    """The field that holds such a thing."""
+    """Return the name of the field that holds an unhashable value."""
     for _, part in stack(role):
         for name, value in vars(part).items():
             try:
@@ -395,7 +393,7 @@ def _unhashable(role: Role) -> str:
 
 
 def _raised(failed: HandlerFailed, role: Role) -> str:
-    """ "Node.hit raised ValueError: two is too many, on Hit(1) at p3"."""
+    """Describe a failure, as in "Node.hit raised ValueError: too many, on Hit(1) at p3"."""
     cause, event = failed.cause, failed.event
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
     part = parts[0] if parts else role
@@ -406,7 +404,7 @@ def _raised(failed: HandlerFailed, role: Role) -> str:
 
 
 def _event(action: Action) -> Event | None:
-    """What the action puts to a node."""
+    """Return the event that an action gives to a node."""
     if isinstance(action, Deliver):
         return action.envelope.message
     event: Event | None = getattr(action, "timer", getattr(action, "input", None))
@@ -414,10 +412,10 @@ def _event(action: Action) -> Event | None:
 
 
 def two_faced(pid: Pid, role: Role, event: Event | None) -> str:
-    """A handler that draws lots, or looks at the time."""
+    """Return the error message for a nondeterministic handler."""
     name = role.handlers.get(type(event), "recover") if event is not None else "recover"
     on = f" on {event!r}" if event is not None else ""
     return (
-        f"{type(role).__name__}.{name} is not deterministic: asked twice{on} at {pid} in the same "
-        "state, it did two different things"
+        f"{type(role).__name__}.{name} is not deterministic: run twice{on} at {pid} in the same "
+        "state, it gave different results"
     )

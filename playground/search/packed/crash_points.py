@@ -66,7 +66,7 @@ def _crashed(behaviour: Behaviour, i: int, body: int, now: Instant | None) -> in
 
 
 def _same(cut: Reaction, *steps: Reaction) -> bool:
-    """Whether these steps leave the same node state and observations as the interrupted one."""
+    """Return whether these steps give the same state and observations as the interrupted one."""
     facts = zip(*(step.facts for step in steps if step.facts), strict=True)
     told = zip(*(step.told for step in steps if step.told), strict=True)
     return (

@@ -1,4 +1,4 @@
-"""The parts of a packed world that are not messages."""
+"""The fields of a packed world other than its messages."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import Any
 from playground.search.packed.networks import Bits, Overflow
 
 Facts = tuple[frozenset[Any], ...]
-"""What was seen: one set for each observation, and one of signatures."""
+"""Observed facts: one set per observation, and a final set of signatures."""
 
 
 class Field:
-    """Some bits of a world that hold a number."""
+    """A bit field of a packed world."""
 
     def __init__(self, bits: Bits, width: int) -> None:
         self.at = bits.field(width)
@@ -23,7 +23,7 @@ class Field:
 
 
 class Ghost:
-    """What observers have seen of one node, numbered."""
+    """The interned sets of facts observed at one node."""
 
     def __init__(self, limit: int, nothing: Facts) -> None:
         self.facts: list[Facts] = [nothing]
@@ -40,6 +40,6 @@ class Ghost:
         return found
 
     def more(self, number: int, facts: Facts) -> int:
-        """The number of what has been seen when these facts come to it."""
+        """Return the index of the union of the set `number` and these facts."""
         old = self.facts[number]
         return self.number(tuple(a | b for a, b in zip(old, facts, strict=True)))

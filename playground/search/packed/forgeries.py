@@ -1,4 +1,4 @@
-"""Forgeries as the adversary can make them."""
+"""Precomputes the forgeries that the adversary can make."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from playground.values import replace
 
 
 class Forgery(NamedTuple):
-    """What the adversary wants to send, what arrives, and the signatures that it must have seen."""
+    """A requested envelope, the one that arrives, and the signatures that must have been sent."""
 
     wanted: Envelope
     made: Envelope
@@ -29,7 +29,7 @@ def forgery(start: World, wanted: Envelope) -> Forgery:
 
 
 def forged(world: World, wanted: Envelope) -> Envelope:
-    """What arrives of it.  Raises NotEnabled."""
+    """Return the envelope as the adversary can forge it. Raises NotEnabled."""
     require_known(world, wanted.src)
     require_known(world, wanted.dst)
     return made(world, wanted)

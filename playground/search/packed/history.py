@@ -1,4 +1,4 @@
-"""The order in which things were told, for properties that judge a whole history."""
+"""Ordered traces in packed worlds, for properties that check a whole history."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from playground.search.packed.networks import (
 
 
 class Histories:
-    """Everything that was told, numbered: one sequence for each trace that is observed."""
+    """Interned histories, each with one sequence per observed trace."""
 
     def __init__(self, bits: Bits, width: int, traces: Sequence[Trace[Any]]) -> None:
         nothing = tuple(trace.none for trace in traces)
@@ -50,7 +50,7 @@ class Histories:
         return self.told[(world & self.mask) >> self.at]
 
     def longer(self, world: int, news: Traces) -> int:
-        """The world in which these events have been told, too."""
+        """Return the world with these events appended to its history."""
         return world + self.append(news)[world & self.mask]
 
     def append(self, news: Traces) -> Memo:
@@ -67,7 +67,7 @@ class Histories:
 
 
 class WithHistory:
-    """A network, and the history of what is told meanwhile."""
+    """A packed network that also appends each step's events to the history."""
 
     def __init__(self, network: PackedBag | Grown | PackedFifo, history: Histories) -> None:
         self.history = history

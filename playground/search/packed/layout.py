@@ -1,4 +1,4 @@
-"""How a world of the core is packed into one integer, and unpacked again."""
+"""Packs a world into one integer, and unpacks it."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts")
 
 
 class Layout:
-    """Which bits of an integer hold what, for the worlds of one run.
+    """The bit layout of the worlds of one search.
 
     copies  any message that was sent may arrive any number of times
-    goal    what never arrives is missed: it may have led to a goal
+    goal    the search is for a goal, so an undelivered message matters
     """
 
     def __init__(
@@ -55,13 +55,13 @@ class Layout:
         self.rounds = start.rules.model.timing == "rounds"
         self.timed = start.time is not None
         punctual = self.timed and start.rules.model.delay is not None
-        self.missed = goal or self.rounds or punctual  # what never arrives makes a difference
+        self.missed = goal or self.rounds or punctual  # undelivered messages matter
         self.copies = copies and not self.missed
-        self.at_once = copies and self.missed  # then copies arrive as they are made
+        self.at_once = copies and self.missed  # duplicates are delivered on creation
         merging = goal and "duplicating" in start.rules.model.links
         self.capacity = start.rules.model.capacity
         observed = moving(start.rules.observed)
-        self.counted = bool(observed or self.capacity)  # it matters what is in flight
+        self.counted = bool(observed or self.capacity)  # the messages in flight matter
         merging = (copies or merging) and self.missed
         self.merges = merging and not self.counted  # equal messages in flight count as one
         bits = self.bits = Bits()
@@ -78,13 +78,13 @@ class Layout:
         self._moments: list[Instant] = []
         self._hours: dict[Instant, int] = {}
         self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
-        self.traffic = -1 << bits.used  # the bits of all messages, now and later
+        self.traffic = -1 << bits.used  # the bits of all messages, including future ones
         self.network = self._network(bits, widths)
         self._members: dict[type[Role], list[int]] = {}
         self.first = self.pack(start)
 
     def pack(self, world: World) -> int:
-        """The integer of a world of this run, its faults still to come."""
+        """Pack a world, with all fault budgets unspent."""
         packed = 0
         facts, told = self.behaviour.seen(world.ghosts, world.spoken)
         for i, body in enumerate(self.behaviour.split(world)):
@@ -102,7 +102,7 @@ class Layout:
         return self.network.put(packed, world.network)
 
     def unpack(self, packed: int) -> World:
-        """The world of an integer."""
+        """Convert a packed world back to a World."""
         bodies = [self.body(i, packed) for i in range(len(self.pids))]
         seen = [self.ghost[i].facts[self.ghosts[i].of(packed)] for i in range(len(self.pids))]
         facts = tuple(frozenset[Any]().union(*parts) for parts in zip(*seen, strict=True))
@@ -131,11 +131,11 @@ class Layout:
         )
 
     def time(self, packed: int) -> Instant | None:
-        """The real time of a world, if there is time."""
+        """Return a world's real time, or None in an untimed model."""
         return self._moments[self.now.of(packed)] if self.timed else None
 
     def hour(self, now: Instant) -> int:
-        """The number of a moment in real time."""
+        """Intern a real time, and return its index."""
         found = self._hours.get(now)
         if found is None:
             found = self._hours[now] = len(self._moments)
@@ -146,20 +146,20 @@ class Layout:
 
     @property
     def history(self) -> int:
-        """The bits that hold what was told."""
+        """The mask of the history field."""
         return self.network.history.mask if isinstance(self.network, WithHistory) else 0
 
     @property
     def histories(self) -> list[Traces]:
-        """All that was ever told in order, in any world."""
+        """All histories that have occurred in any world."""
         return self.network.history.told if isinstance(self.network, WithHistory) else []
 
     def told(self, packed: int) -> Traces:
-        """What was told in order, for each trace that is observed."""
+        """Return a world's history: the events of each observed trace."""
         return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
 
     def with_told(self, packed: int, news: Traces) -> int:
-        """The world in which this has been told, too."""
+        """Return the world with these events appended to its history."""
         if not news:
             return packed
         assert isinstance(self.network, WithHistory)
@@ -167,11 +167,11 @@ class Layout:
 
     @property
     def owners(self) -> set[int]:
-        """The nodes that something may be asked of."""
+        """The nodes that an extra action targets."""
         return {owner for _, owner, _ in self.extras}
 
     def members(self, role: type[Role]) -> list[int]:
-        """The nodes that are of this role, or may ever have a layer of it."""
+        """Return the nodes that have this role, or may ever have a layer of it."""
         found = self._members.get(role)
         if found is None:
             firsts = [bodies[0].role for bodies in self.behaviour.bodies]
@@ -182,7 +182,7 @@ class Layout:
         return found
 
     def choosing(self, packed: int) -> bool:
-        """Has any node a choice to make?"""
+        """Return whether any node has a pending choice."""
         return any(self.body(i, packed).options for i in range(len(self.pids)))
 
     def body(self, i: int, packed: int) -> Body:
@@ -194,7 +194,7 @@ class Layout:
         return number
 
     def _facts_of(self, facts: Facts, pid: Pid) -> Facts:
-        """Each fact belongs to the node that it is about."""
+        """Return the facts about one node."""
         seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
         return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
 
@@ -217,11 +217,11 @@ class Layout:
             return self.pids.index(action.envelope.dst)
         if isinstance(action, Ask | Crash | Recover | SetClock):
             return self.pids.index(action.pid)
-        raise SearchError(f"a search can't take the action {action}; it takes asks and forgeries")
+        raise SearchError(f"a search can't take the action {action}; use inputs and forgeries")
 
 
 def _limited(faults: Faults) -> dict[str, int]:
-    """The budgets that are numbers, and not 0."""
+    """Return the budgets that are finite and nonzero."""
     found = {f.name: getattr(faults, f.name) for f in fields(Faults) if f.name in BUDGETS}
     found |= crash_budgets(faults.crashes)
     return {name: most for name, most in found.items() if most}

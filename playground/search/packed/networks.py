@@ -1,15 +1,15 @@
 """Networks packed into the bits of a world, and the inner loops of the search.
 
-A world is one integer.  What a node may do next depends on a few of its bits alone: its own state
-and the messages for it.  The same bits have the same consequences wherever they come up, so these
-are worked out once, as differences to be added; then a step is one addition.
+A world is one integer. A node's next steps depend on only a few of its bits: the node's state and
+its inbox. The steps for each value of those bits are computed once, as deltas, so taking a step is
+one addition.
 
-    bag    a field of bits counts the copies of each message; arrival takes one copy away
-    grown  one bit for each message: what was sent can arrive again and again
-    once   one bit for each message: further copies of one that is in flight are not counted
-    fifo   a field for each link holds the number of its queue
+    bag    a counter per distinct message; delivery decrements it
+    grown  one bit per message, which stays set: the message can arrive any number of times
+    once   one bit per message, which delivery clears: further copies in flight are not counted
+    fifo   a field per link, which holds the index of its queue
 
-New messages take the next free bits, so that worlds packed earlier stay as they are.
+New messages take the next free bits, so worlds packed earlier stay valid.
 """
 
 from __future__ import annotations
@@ -30,8 +30,9 @@ class Overflow(Exception):
 
 
 class Widths(NamedTuple):
-    """How many bits there are for a node's state, what was seen of it, the copies of a message, a
-    link's queue, the history of all, and the time."""
+    """The bit widths of a node's state, its observed facts, a message's counter, a link's queue,
+    the history and the time.
+    """
 
     body: int = 8
     ghost: int = 8
@@ -41,13 +42,18 @@ class Widths(NamedTuple):
     time: int = 8
 
     def wider(self, name: str) -> Widths:
-        """With twice as many bits for `name`."""
+        """Return the widths with the field `name` doubled."""
         return self._replace(**{name: 2 * getattr(self, name)})
 
 
 class Move(NamedTuple):
-    """What may happen next: actions of the core, what they add to the world but for messages that
-    are sent, those, and what they add to the traces that are observed (nothing at all: ())."""
+    """A transition of a packed world.
+
+    actions  the core actions that it consists of
+    delta    the difference that it adds to the world, apart from `sent` and `told`
+    sent     the messages that it sends
+    told     the events that it appends to each observed trace; () if there are none
+    """
 
     actions: tuple[Action, ...]
     delta: int
@@ -56,7 +62,7 @@ class Move(NamedTuple):
 
 
 class Situations(dict[int, Steps]):
-    """The consequences of the bits under `mask`, worked out on demand."""
+    """A cache of the steps for each value of the bits under `mask`."""
 
     def __init__(self, consequences: Callable[[int], Steps], remember: bool = True) -> None:
         self.mask = 0
@@ -88,9 +94,9 @@ Seen = dict[int, int | None]
 
 
 class Bits:
-    """Gives out fields.  None of up to 64 bits lies across two words of 64.
+    """An allocator of bit fields. No field of up to 64 bits crosses a 64-bit word boundary.
 
-    starts  where each field begins, in order
+    starts  the offsets of the fields, in order
     """
 
     def __init__(self) -> None:
@@ -99,7 +105,7 @@ class Bits:
         self._widths: dict[int, int] = {}
 
     def field(self, width: int) -> int:
-        """The offset of a new field."""
+        """Allocate a field, and return its offset."""
         if self.used % WORD + width > WORD:
             self.used += -self.used % WORD
         at = self.used
@@ -110,7 +116,7 @@ class Bits:
         return at
 
     def width(self, at: int) -> int:
-        """Of the field that begins there."""
+        """Return the width of the field at this offset."""
         return self._widths[at]
 
 
@@ -121,7 +127,7 @@ class _Slot(NamedTuple):
 
 
 class PackedBag:
-    """Counted copies.  The bit above each count must stay 0: it tells of an overflow."""
+    """An unordered network with a counter per message. A guard bit above each detects overflow."""
 
     def __init__(self, pids: Sequence[Pid], bits: Bits, width: int) -> None:
         self.guard = 0
@@ -136,15 +142,15 @@ class PackedBag:
 
     @property
     def kinds(self) -> int:
-        """How many different messages there have been."""
+        """The number of distinct messages so far."""
         return len(self._slots)
 
     def sent_by(self, pid: Pid) -> int:
-        """The bits of its messages."""
+        """Return the mask of the messages that a node has sent."""
         return self._sent.get(pid, 0)
 
     def heads(self, i: int, world: int) -> Iterator[Envelope]:
-        """The messages that may arrive at node `i` next."""
+        """Return the messages that may arrive at node `i` next."""
         found, rest = [], world & self.inbox[i]
         while rest:  # few of the known messages are in flight
             slot = self._by_bit[rest.bit_length() - 1]
@@ -172,7 +178,7 @@ class PackedBag:
                     yield slot.envelope
 
     def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
-        """Every step from these worlds; says how many, and adds the worlds not seen before."""
+        """Expand these worlds, append unvisited successors to `new`, and count the transitions."""
         count = 0
         for world in worlds:
             for mask, situations in table:
@@ -211,14 +217,14 @@ class PackedBag:
 
 
 class Grown(PackedBag):
-    """Sent once, it can arrive for ever; copies do not matter."""
+    """A monotonic network: a message that was sent can arrive any number of times."""
 
     def __init__(self, pids: Sequence[Pid], bits: Bits, memory: frozenset[Pid]) -> None:
         super().__init__(pids, bits, 1)
         self._memory = memory
 
     def take(self, envelope: Envelope, world: int) -> int:
-        """What passes between a process and memory can't arrive twice."""
+        """Leave the message in flight, unless it is a memory access, which is never duplicated."""
         if self._memory.isdisjoint((envelope.src, envelope.dst)):
             return 0
         return -self._slot(envelope).one
@@ -254,15 +260,16 @@ class Grown(PackedBag):
 
 
 class Once(Grown):
-    """Links that duplicate: a copy can arrive as long as the message has not, and two that are
-    equal count as one and its copy.  When the last one has arrived, there is none any more."""
+    """A duplicating network in which equal messages in flight count as one. Duplicates can be
+    delivered until the message itself is delivered, which removes it.
+    """
 
     def take(self, envelope: Envelope, world: int) -> int:
         return -self._slot(envelope).one
 
 
 class _Append(dict[int, int]):
-    """What one more message of one kind adds to the field of its link, by what that holds."""
+    """A cache of the delta that appends one message to a link, by the link's current value."""
 
     def __init__(self, link: _Queues, envelope: Envelope) -> None:
         self._link = link
@@ -276,7 +283,7 @@ class _Append(dict[int, int]):
 
 
 class _Queues:
-    """The queues that one link ever held, numbered."""
+    """The interned queues of one link."""
 
     def __init__(self, at: int, width: int) -> None:
         self.at = at
@@ -303,7 +310,7 @@ class _Queues:
 
 
 class PackedFifo:
-    """Each link keeps its order."""
+    """A network with one FIFO queue per link."""
 
     guard = 0
 
@@ -360,7 +367,7 @@ class PackedFifo:
         return count
 
     def sent_by(self, pid: Pid) -> int:
-        """The bits of its messages."""
+        """Return the mask of the links on which a node sends."""
         return sum(link.mask for ends, link in self._links.items() if ends[0] == pid)
 
     def _appends(self, sent: Iterable[Envelope]) -> tuple[tuple[int, _Append], ...]:

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def round_moves(space: Space, world: int) -> Iterator[Move]:
-    """Yield the losses of what crashed nodes were about to send, and the ways to end the round."""
+    """Yield the drops of crashed nodes' messages, and the moves that end the round."""
     network = space.network
     down = {pid for i, pid in enumerate(space.pids) if space.body(i, world).down}
     heads = [e for i in range(len(space.pids)) for e in network.heads(i, world)]

@@ -1,4 +1,4 @@
-"""What may happen next in a packed world."""
+"""The transition relation on packed worlds."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ from playground.search.packed.time_steps import TimeSteps
 from playground.values import replace
 
 TOGETHER = 50_000
-"""More pairs of situations than this are not remembered as pairs."""
+"""The maximum product of two caches' sizes for which they are merged into one."""
 
 
 class _Parts(NamedTuple):
@@ -50,13 +50,13 @@ class _Parts(NamedTuple):
 
 
 class Space(Layout):
-    """The worlds within reach, and the steps between them.
+    """The reachable worlds and the moves between them.
 
-    exact    every action of the core is a step of its own.  Else a crash in the middle of a step is
-             one step with it; so is the arrival of a copy or a forgery; and what no safety property
-             can miss is left out: arrivals without effect, and losses (what is lost never arrives)
-    patient  what arrives without effect, or never, is not left out: others wait for it, on a link
-             that keeps its order, or at the end of a round; or a goal needs it
+    exact    every core action is a separate step. Otherwise a mid-step crash is merged with its
+             step, a duplicate or forgery with its delivery, and steps irrelevant to safety are
+             omitted: deliveries without effect, and losses (a lost message is just never delivered)
+    patient  deliveries without effect and losses are kept, because a FIFO link, the end of a round
+             or a goal waits for them
     pairs    a property compares the states before and after each step
     """
 
@@ -101,11 +101,13 @@ class Space(Layout):
         self._groups = self._one_by_one()
         clocks = self.timed and not self.start.rules.model.delay
         self._everywhere = Situations(self._common, remember=clocks)
-        bodies = sum(body.mask for body in self.bodies)  # and nothing else decides what is due next
+        bodies = sum(
+            body.mask for body in self.bodies
+        )  # with the time, these fix the next deadline
         self._everywhere.mask = bodies | self.now.mask if clocks else -1
 
     def table(self) -> Table:
-        """What the inner loop needs; good until the next message of a new kind."""
+        """Return the inner loop's transition table. It is valid until a new message appears."""
         found: Table = []
         for members, situations in self._groups:
             situations.mask = 0
@@ -117,8 +119,9 @@ class Space(Layout):
         return found
 
     def regroup(self, states: int) -> None:
-        """Nodes with few situations are looked up together, which is faster than one by one, once
-        so many states are known that each pair of situations comes up again and again."""
+        """Merge the two smallest caches into one faster lookup, once there are enough states that
+        each combination recurs often.
+        """
         tame = [group for group in self._groups if self._improvising.isdisjoint(group[0])]
         if len(tame) < 2:
             return
@@ -130,20 +133,19 @@ class Space(Layout):
             self._groups = sorted([*rest, (members, together)], key=lambda group: group[0])
 
     def mask(self, i: int) -> int:
-        """The bits that decide what node `i` may do next."""
+        """Return the mask of the bits that determine node `i`'s moves."""
         bits = self._own[i] | self.network.inbox[i]
         return bits if self.capacity is None else bits | self.network.sent_by(self.pids[i])
 
     def forget(self) -> None:
-        """Empty the memory of consequences; they can be worked out again."""
+        """Clear the transition caches."""
         for situations in (*self.situations, self._everywhere):
             situations.clear()
         self._parts.clear()
         self._groups = self._one_by_one()
 
     def improvise(self, i: int) -> None:
-        """From now on remember no consequences for this node, as nothing comes up again: it has
-        about as many states as there are worlds."""
+        """Stop caching the steps of a node that has about as many states as there are worlds."""
         self.behaviour.forget(i)
         self._improvising.add(i)
         self.situations[i] = Situations(self._consequences(i), remember=False)
@@ -151,7 +153,7 @@ class Space(Layout):
 
     @property
     def remembered(self) -> int:
-        """How many situations are remembered."""
+        """The number of cache entries."""
         return (
             len(self._everywhere)
             + len(self._parts)
@@ -159,7 +161,7 @@ class Space(Layout):
         )
 
     def moves(self, world: int) -> Iterator[Move]:
-        """All that may happen next in a world."""
+        """Yield all moves that are enabled in a world."""
         for i in range(len(self.pids)):
             yield from self.local_moves(i, world & self.mask(i))
         yield from self.common_moves(world)
@@ -211,7 +213,7 @@ class Space(Layout):
         return tuple([self.network.compile(move) for move in moves])
 
     def local_moves(self, i: int, bits: int) -> Iterator[Move]:
-        """All that may happen to a node next."""
+        """Return the enabled moves of one node."""
         moves = self._moves_of(i, bits)
         if self.capacity is None:
             return moves
@@ -219,7 +221,7 @@ class Space(Layout):
         return (m for m in moves if self._has_room(self.pids[i], there, m))
 
     def _has_room(self, pid: Pid, there: list[Envelope], move: Move) -> bool:
-        """Do the links of this node have room for what it sends?"""
+        """Return whether the messages of a move fit on the node's links."""
         sent = [e for e in move.sent if e.src == pid]
         return not first_overfull(there, sent, self.capacity or 0)
 
@@ -235,7 +237,7 @@ class Space(Layout):
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
         """Yield crashes, recoveries, choices and the next input of a client."""
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
-        yield from self.crashes(i, bits)  # first, as they are simpler than others
+        yield from self.crashes(i, bits)  # first, to prefer simple counterexamples
         for option in body.options:
             yield from self._event(i, bits, number, Fire(pid, option), 0)
         if body.program is not None and not (body.program.busy or body.down or body.options):
@@ -255,7 +257,7 @@ class Space(Layout):
         yield from self._drifting(i, bits, number, body)
 
     def _ringing(self, body: Body, bits: int) -> list[Timer]:
-        """The timers that may fire: where there is time, those that are due."""
+        """Return the timers that may fire; in a timed model, only those that are due."""
         now = self.time(bits)
         if now is None:
             return sorted(body.timers, key=repr)
@@ -271,7 +273,7 @@ class Space(Layout):
                     yield self._local(i, bits, number, action, self._cost("drifts"))
 
     def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> Reaction:
-        """To the last of these actions; the others come before it."""
+        """Return the node's reaction to the last action; the others serve the error report."""
         try:
             return self.behaviour.react(i, number, actions[-1], self.time(bits))
         except Raised as raised:
@@ -290,7 +292,7 @@ class Space(Layout):
         if effective:
             yield Move(actions, cost + changed, reaction.sent, reaction.told)
         for cut in self._cut_short(i, bits, number, action, cost, *before):
-            # Even such a step may write to disk what it takes back before its end.
+            # Even such a step may write a value to disk and restore the old one before it ends.
             if effective or cut.delta - cost != next(self.crashes(i, bits)).delta:
                 yield cut
 
@@ -311,7 +313,7 @@ class Space(Layout):
             yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.told)
 
     def _change(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
-        """What a reaction adds to the fields of its node."""
+        """Return the delta of a reaction on its node's fields."""
         delta = 0
         if reaction.body != number:
             delta = self.body_id(reaction.body) - number << self.bodies[i].at
@@ -340,7 +342,7 @@ class Space(Layout):
                 yield from self.arrival(i, bits, e, cost, Duplicate(e))
 
     def crashes(self, i: int, bits: int) -> Iterator[Move]:
-        """The node crashes between two steps, or recovers."""
+        """Yield the node's crash between steps, or its recovery."""
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
         if body.down:
             if self._left(bits, "recoveries"):
@@ -391,12 +393,12 @@ class Space(Layout):
     def arrival(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
     ) -> Iterator[Move]:
-        """Of a message that is not taken from the network."""
+        """Yield the moves that deliver a message. Only `cost` removes it from the network."""
         if self._hears(i, bits, e):
             yield from self._event(i, bits, self.bodies[i].of(bits), Deliver(e), cost, *before)
 
     def forged_arrival(self, i: int, bits: int, e: Envelope, *before: Action) -> Iterator[Move]:
-        """Of a forgery, if the budget has room for it."""
+        """Yield the moves that deliver a forgery, if the budget allows one."""
         if self._left(bits, "forgeries"):
             self.behaviour.forged.add(type(e.message))
             yield from self.arrival(i, bits, e, self._cost("forgeries"), *before)
@@ -416,24 +418,24 @@ class Space(Layout):
                     yield from self._cut_short(i, bits, number, action, -bit.mask)
 
     def common_moves(self, world: int) -> Iterator[Move]:
-        """What is not of one node alone: the end of a round, and time."""
+        """Yield the moves that involve all nodes: the end of a round, and the passing of time."""
         if self.rounds:
             yield from round_moves(self, world)
         if self.spans is not None and not self.choosing(world):
             yield from self.spans.moves(world)
 
     def _spoken(self, world: int) -> frozenset[Signed]:
-        """The signatures that were ever sent."""
+        """Return all signatures that have been sent."""
         parts = [g.facts[at.of(world)][-1] for g, at in zip(self.ghost, self.ghosts, strict=True)]
         return frozenset[Signed]().union(*parts)
 
     def ticks(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield the part of one node in the end of a round: whole, and cut short by a crash."""
+        """Yield one node's part in the end of a round: complete, and interrupted by a crash."""
         yield self.tick_of(i, bits)
         yield from self._cut_short(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def tick_of(self, i: int, bits: int) -> Move:
-        """The part of one node in the end of a round."""
+        """Return one node's complete part in the end of a round."""
         return self._local(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def _hears(self, i: int, bits: int, e: Envelope) -> bool:

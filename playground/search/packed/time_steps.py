@@ -1,4 +1,4 @@
-"""How time passes in packed worlds: until the next thing is due."""
+"""The passing of time in packed worlds."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ from playground.search.packed.networks import Move
 
 
 class TimeSteps:
-    """The spans of time that may pass next.  Between two things that are due nothing happens by
-    itself; a message may arrive at any time, but at which of them only clocks can tell, so the
-    search lets time pass till the next thing is due, or by the grain that it was given."""
+    """The time steps that are enabled. Nothing happens spontaneously between deadlines, and only
+    clocks can tell when a message arrives, so time jumps to the next deadline or by the given
+    grain.
+    """
 
     def __init__(self, layout: Layout) -> None:
         self._layout = layout
@@ -21,7 +22,7 @@ class TimeSteps:
         self._whens: dict[tuple[int, int], tuple[Instant | None, ...]] = {}
 
     def moves(self, world: int) -> Iterator[Move]:
-        """Each as far as time may go."""
+        """Yield the time steps that stay within the time limit."""
         now = self._now(world)
         until = self._layout.faults.until
         for by in self._all(world, now):
@@ -29,7 +30,7 @@ class TimeSteps:
                 yield self._move(world, now, by)
 
     def beyond(self, world: int) -> bool:
-        """Might more happen if time went further than it may?"""
+        """Return whether the time limit cuts off a step from this world."""
         now, until = self._now(world), self._layout.faults.until
         return until is not None and any(now + by > until for by in self._all(world, now))
 
@@ -46,7 +47,7 @@ class TimeSteps:
         return sorted(spans)
 
     def _until_due(self, world: int, now: Instant) -> Instant | None:
-        """As the core says."""
+        """Compute `core.enabled.until_due` on a packed world."""
         whens = self._timers(world, now)
         if self._delay is None:
             return min((when - now for when in whens if when > now), default=None)
@@ -54,7 +55,7 @@ class TimeSteps:
         return min((when - now for when in due if when >= now), default=None)
 
     def _timers(self, world: int, now: Instant) -> list[Instant]:
-        """When they are due, in real time."""
+        """Return the real times at which timers are due."""
         layout, found = self._layout, []
         for i, bodies in enumerate(layout.behaviour.bodies):
             number = layout.bodies[i].of(world)
@@ -65,7 +66,7 @@ class TimeSteps:
                 whens = tuple(body.clock.when(local) for _, local in body.due)
                 self._whens[i, number] = whens
             found += [when for when in whens if when is not None]
-            if None in whens:  # this clock stands still: what is due, is due for ever
+            if None in whens:  # the clock is stopped, so a due timer stays due
                 found += self._overdue(i, number, now)
         return found
 
@@ -76,7 +77,7 @@ class TimeSteps:
         return [now for _, when in body.due if when <= local]
 
     def _latest(self, world: int) -> list[Instant]:
-        """By when each message must have come."""
+        """Return the delivery deadline of each message in flight."""
         delay, down = self._delay, self._down(world)
         if delay is None:
             return []

@@ -1,4 +1,4 @@
-"""Regions where messages take any time: one for each set of messages that may have been sent."""
+"""Regions for asynchronous models: one for each set of messages that may have been sent."""
 
 from __future__ import annotations
 
@@ -15,14 +15,16 @@ from playground.search.proof.effort import STATE
 from playground.search.proof.regions import Regions
 
 Key = tuple[int, int, int]
-"""The messages that were sent; the bits of the time and of the histories; and a number for what had
-been sent by each earlier moment, without which nodes could disagree on when something was sent."""
+"""The sent messages; the bits of the time and the history; and an index for the messages sent by
+each earlier time, without which nodes could disagree on when a message was sent.
+"""
 
 
 class Asynchronous(Regions):
-    """What was sent may arrive at any time and again and again, so a node depends on the others
-    only through that set.  All ways to the same set end in one region, and those with fewer
-    messages come first: so a region is usually complete before it is looked at."""
+    """A sent message may arrive at any time and any number of times, so a node depends on the
+    others only through the set of sent messages. All paths to the same set share one region.
+    Regions with fewer messages come first, so a region is usually complete before it is expanded.
+    """
 
     def begin(self) -> None:
         space = self.space
@@ -50,7 +52,7 @@ class Asynchronous(Regions):
             heappop(self._queue)  # only now, as there may have been a Pause
             self._waiting.remove(key)
             if not all(closure.states for closure in region):
-                continue  # the nodes would need more faults together than there are
+                continue  # together the nodes would exceed the fault budgets
             if free:
                 self._add((sent | free, shared, past), [closure.states for closure in region])
             else:
@@ -64,7 +66,7 @@ class Asynchronous(Regions):
         ]
 
     def _free(self, region: Sequence[Closure]) -> int:
-        """Messages that may as well be there at once: to send them changes nobody."""
+        """Return the messages that can be added at once, because sending them changes no node."""
         free = self.messages.forgeable(tuple([closure.signatures for closure in region]))
         for closure in region:
             free |= closure.answers
@@ -122,12 +124,12 @@ class Asynchronous(Regions):
         return Closure(states, messages, ways, node.signatures(states), answers)
 
     def _is_wasteful(self, state: int, others: set[int]) -> bool:
-        """Can the same be had with one fault fewer?"""
+        """Return whether the same state is in `others` with one fault fewer."""
         refunds = self.budgets.refunds(state & self.budgets.mask)
         return bool(refunds) and any(state + refund in others for refund in refunds)
 
     def _answers(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
-        """What it can send without ruling out any state, but for those that a crash leads to."""
+        """Return the messages that a node can send without excluding any state but crashed ones."""
         answers = 0
         for sent, told, after in exits:
             if not told and after <= states and self._crashes_to(node, after, states - after):
@@ -140,7 +142,7 @@ class Asynchronous(Regions):
         return not after or after <= {e.after for state in before for e in node.edges(state, 0)}
 
     def _wait(self, key: Key, sets: Sequence[States]) -> None:
-        """Time passes until a timer is due in any state of any node."""
+        """Advance time to the earliest timer in any state of any node."""
         space, until = self.space, self.space.faults.until
         whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if whens and (until is None or min(whens) <= until):

@@ -1,4 +1,4 @@
-"""One node by itself: its states, and the edges between them."""
+"""The transition graph of a single node."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ from playground.search.proof.effort import CALL, STATE, Effort
 from playground.search.proof.messages import Messages
 
 States = frozenset[int]
-"""Of one node: each is a packed world without messages, histories and other nodes."""
+"""A set of one node's states, each a packed world without messages, history and other nodes."""
 
 COPIES = 16
-"""A node that gets into a new state with each of so many copies of a message is counting them."""
+"""A node that enters a new state for each of this many duplicates is assumed to count them."""
 
 
 class Edge(NamedTuple):
-    """A step of a node.
+    """A transition of a node.
 
-    needs  the bit of the message that arrives; 0 for a timer, an input or a fault
-    sent   the bits of what it sends
+    needs  the bit of the message delivered; 0 for a timer, an input or a fault
+    sent   the bits of the messages sent
     """
 
     needs: int
@@ -35,7 +35,7 @@ class Edge(NamedTuple):
 
 
 class Exit(NamedTuple):
-    """Something that others notice of a node, and all the states that it may be in afterwards."""
+    """An externally visible step of a node, with all states that it may lead to."""
 
     sent: int
     told: Traces
@@ -44,10 +44,10 @@ class Exit(NamedTuple):
 
 @dataclass(eq=False, slots=True)
 class Closure:
-    """All that a node can come to unnoticed, while these messages may arrive.
+    """The states that a node can reach by invisible steps while `messages` may arrive.
 
-    answers     messages that it can send in every state, without leaving it
-    signatures  that it may have sent
+    answers     the messages that it can send in every state without leaving the closure
+    signatures  the signatures that it may have sent
     """
 
     states: States
@@ -58,9 +58,9 @@ class Closure:
 
 
 class Automaton:
-    """Works out each edge once.
+    """A node's transition graph, computed on demand.
 
-    held  how many states its sets hold together
+    held  the total size of its interned sets
     """
 
     def __init__(self, space: Space, i: int, messages: Messages, effort: Effort) -> None:
@@ -77,21 +77,21 @@ class Automaton:
         self.first = self.interned({space.first & space.mask(i) & ~space.traffic})
 
     def interned(self, states: Iterable[int]) -> States:
-        """Equal sets are one object, which is quick to look up."""
+        """Intern a set of states, so that lookups can compare by identity."""
         new = frozenset(states)
         found = self._sets.setdefault(new, new)
         self.held += len(new) if found is new else 0
         return found
 
     def edges(self, state: int, inbox: int) -> list[Edge]:
-        """Those for these messages, and perhaps for others.  Raises Pause, and Unfit."""
+        """Return a state's edges, at least for the messages in `inbox`. Raises Pause or Unfit."""
         tried = self._tried.get(state)
         if tried is None or inbox & ~tried:
             self._learn(state, inbox)
         return self._edges[state]
 
     def steps(self, closure: Closure) -> Iterator[tuple[int, int]]:
-        """The states before and after each step that begins in it."""
+        """Yield (before, after) for each step that starts in the closure."""
         for state in closure.states:
             for edge in self._edges[state]:
                 if not edge.needs & ~closure.messages:
@@ -124,7 +124,7 @@ class Automaton:
         return arrive(self.i, state, envelope)
 
     def _require_end(self, state: int, bit: int, envelope: Envelope) -> None:
-        """Raises Unfit if copies of this message would keep the proof from ending."""
+        """Raise Unfit if duplicates of this message would keep the proof from terminating."""
         body = self._space.bodies[self.i]
         seen = {body.of(state)}
         while len(seen) <= COPIES:
@@ -132,11 +132,12 @@ class Automaton:
             if move is None or body.of(state := state + move.delta) in seen:
                 return
             seen.add(body.of(state))
-        raise Unfit(f"each copy of {type(envelope.message).__name__} changes {self.pid} again")
+        raise Unfit(f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again")
 
     def _as_edges(self, state: int, needs: int, moves: Iterable[Move]) -> Iterator[Edge]:
-        """A step that a crash cuts short counts as having sent everything, if it leaves the same
-        state as a crash after it: the rest may be lost as well."""
+        """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
+        it leaves the same state as a crash after the step, since the rest may be lost anyway.
+        """
         wholes = dict[Action, Move]()
         for move in moves:
             after, sent = state + move.delta, move.sent

@@ -1,4 +1,4 @@
-"""Bounds on faults, where each node counts only its own."""
+"""Fault budgets in a proof, where each node counts only its own faults."""
 
 from __future__ import annotations
 
@@ -9,13 +9,14 @@ from operator import add, le, sub
 from playground.search.packed.space import Space
 
 Spent = tuple[int, ...]
-"""Crashes, timers and so on: a number for each budget of the search."""
+"""An amount of each budget of the search, such as crashes and timers."""
 
 
 class Budgets:
-    """The state of a node holds what would be left if no other node had any fault.
+    """Budget arithmetic. A node's state holds the budgets that would remain if no other node
+    failed.
 
-    mask  the bits that hold it
+    mask  the bits of the budgets
     """
 
     def __init__(self, space: Space) -> None:
@@ -31,7 +32,7 @@ class Budgets:
         self.together = cache(self._together)
 
     def least(self, states: Iterable[int]) -> Spent:
-        """What a node has spent at least, if it is in one of these states."""
+        """Return the minimum of each budget that a node in one of these states has spent."""
         return self._least(frozenset(map(self.mask.__and__, states)))
 
     def _least_of(self, lefts: frozenset[int]) -> Spent:
@@ -44,15 +45,15 @@ class Budgets:
         return all(map(le, self.spent(left), share))
 
     def _refunds(self, left: int) -> list[int]:
-        """What is added to a state to make the same one with one fault fewer."""
+        """Return the deltas that turn a state into the same state with one fault fewer."""
         return [1 << f.at for f, n in zip(self._fields, self.spent(left), strict=True) if n]
 
     def _shares(self, least: tuple[Spent, ...]) -> list[Spent]:
-        """What each node may spend: all that the others have not spent for certain."""
+        """Return what each node may spend: the total minus the others' minimum."""
         left = tuple(map(sub, self.total, map(sum, zip(*least, strict=True))))
         return [tuple(map(add, left, own)) for own in least]
 
     def _together(self, one: Spent, other: Spent) -> Spent | None:
-        """None if that is too much."""
+        """Return the sum of two amounts, or None if it exceeds the budgets."""
         both = tuple(map(add, one, other))
         return both if all(map(le, both, self.total)) else None

@@ -1,20 +1,20 @@
-"""Work counted without a clock, so that a search and its proof take the same turns everywhere."""
+"""Deterministic accounting of work, so that search and proof alternate reproducibly."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 
-# What things cost, in transitions of the breadth-first search.
+# Costs, in transitions of the breadth-first search.
 CALL = 200
 REGION = 50
 STATE = 4
 
 STRETCH = 50_000
-"""Work between two looks at the bounds."""
+"""The work between two checks of the bounds."""
 
 
 class Pause(Exception):
-    """The turn of the proof is over.  What it has worked out so far stays cached."""
+    """The prover's turn is over. Its results so far stay cached."""
 
 
 class Effort:
@@ -27,7 +27,7 @@ class Effort:
         self._next_look = 0
 
     def spend(self, work: int) -> None:
-        """Raises Pause."""
+        """Count work, and raise Pause if the turn is over."""
         self.done += work
         if self.done >= self._next_look:
             self._next_look = self.done + STRETCH

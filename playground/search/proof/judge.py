@@ -1,4 +1,4 @@
-"""Asks properties about all worlds of a region, once for those that look alike."""
+"""Checks a property on all worlds of a region, once per class that it cannot distinguish."""
 
 from __future__ import annotations
 
@@ -18,8 +18,9 @@ from playground.search.properties.read_sets import ReadSet
 
 
 class Look(NamedTuple):
-    """What a property sees of a node before and after a step, by an example of such a state; both
-    are the same if the node takes no step."""
+    """Representative states of a node before and after a step, as far as a property can distinguish
+    them. Both are equal if the node takes no step.
+    """
 
     before: int
     after: int
@@ -31,11 +32,11 @@ Steps = frozenset[tuple[int, int]]
 
 
 class Wider(Exception):
-    """The property has read something new, so states that looked alike may not any more."""
+    """The property's read set has grown, so its equivalence classes are out of date."""
 
 
 class RegionJudge:
-    """Looks for a world that breaks one property, or that reaches one goal."""
+    """Searches regions for a world that violates one property, or that reaches one goal."""
 
     def __init__(
         self,
@@ -51,16 +52,16 @@ class RegionJudge:
         self._budgets = budgets
         self._effort = effort
         self._reads = ReadSet(space.behaviour, p.sees)
-        self._shared = 0  # of the time and the histories, the bits that it reads
+        self._shared = 0  # the bits of the time and the history that it reads
         self._forget()
 
     @property
     def held(self) -> int:
-        """How many things it remembers."""
+        """The number of cache entries."""
         return len(self._passed) + len(self._done) + self._moving.cache_info().currsize
 
     def finds(self, shared: int, region: Sequence[Closure]) -> bool:
-        """In a world of the region, or in a step of one node from there.  Raises Pause."""
+        """Check the region's worlds and the single-node steps from them. Raises Pause."""
         while True:
             try:
                 return self._finds(shared, region)
@@ -68,7 +69,7 @@ class RegionJudge:
                 self._forget()
 
     def finds_in_tick(self, shared: int, steps: Sequence[Steps]) -> bool:
-        """In a step that all nodes take together.  Raises Pause."""
+        """Check a step that all nodes take together. Raises Pause."""
         while self.property.kind == "between":
             try:
                 return self._any(shared, [self._looks(i, each) for i, each in enumerate(steps)])
@@ -102,7 +103,7 @@ class RegionJudge:
         return self._looks(node.i, ((state, state) for state in states))
 
     def _of_steps(self, node: Automaton, closure: Closure) -> Looks:
-        """Those that change what the property sees."""
+        """Return the node's steps that the property can observe."""
         example = self._examples[node.i]
         steps = [step for step in node.steps(closure) if example(step[0]) != example(step[1])]
         return self._looks(node.i, steps)
@@ -116,7 +117,7 @@ class RegionJudge:
         return self._interned.setdefault(looks, looks)
 
     def _example(self, i: int, state: int) -> int:
-        """The first state of the node that looked like this one."""
+        """Return the representative of the state's equivalence class."""
         space, reads = self._space, self._reads
         facts = space.ghost[i].facts[space.ghosts[i].of(state)]
         seen = i, reads.look(space.body(i, state)), reads.facts(facts)
@@ -134,7 +135,7 @@ class RegionJudge:
         return False
 
     def _combinations(self, looks: Sequence[Looks]) -> Iterator[tuple[int, int]]:
-        """One look of each node, as far as the budgets allow their faults together."""
+        """Yield each combination of one class per node that fits within the fault budgets."""
         todo = [(0, 0, 0, self._budgets.nothing)]
         while todo:
             i, before, after, spent = todo.pop()
@@ -148,7 +149,7 @@ class RegionJudge:
                     todo.append((i + 1, before | look.before, after | look.after, both))
 
     def _is_found(self, before: int, after: int) -> bool:
-        """Raises Wider, and Unfit."""
+        """Evaluate the property on one combination. Raises Wider or Unfit."""
         p, space, fields = self.property, self._space, self._reads.fields
         worlds = (before, after) if p.kind == "between" else (before,)
         verdict, read = self._reads.judged(p, space, *worlds)

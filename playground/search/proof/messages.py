@@ -11,10 +11,10 @@ from playground.values import replace
 
 
 class Messages:
-    """Numbers messages as they come up.  A forgery has a bit of its own, as it has a price.
+    """Assigns a bit to each message. A forgery has its own bit, because it costs budget.
 
-    to    the bits of the messages for each node
-    near  those, and the ones that it sends
+    to    the bits of the messages to each node
+    near  the bits of the messages to and from each node
     lies  the bits of forgeries
     """
 
@@ -30,7 +30,7 @@ class Messages:
         self._forgeable = dict[tuple[frozenset[Signed], ...], int]()
 
     def bits(self, envelopes: Iterable[Envelope], forged: bool = False) -> int:
-        """Leaves out what nobody can hear, and the time of sending, which no handler sees."""
+        """Return the envelopes' bits, ignoring undeliverable ones and the time of sending."""
         found = 0
         for e in envelopes:
             if e.dst not in self._deaf and (e.src, e.dst) not in self._cuts:
@@ -44,7 +44,7 @@ class Messages:
             yield bit, self._envelopes[bit.bit_length() - 1]
 
     def forgeable(self, signatures: tuple[frozenset[Signed], ...]) -> int:
-        """What the adversary can make once the nodes have sent these signatures."""
+        """Return the forgeries that are possible once the nodes have sent these signatures."""
         found = self._forgeable.get(signatures)
         if found is None:
             spoken = frozenset[Signed]().union(*signatures)

@@ -1,4 +1,4 @@
-"""The search for a proof, which takes turns with the breadth-first search."""
+"""The prover, which takes turns with the breadth-first search."""
 
 from __future__ import annotations
 
@@ -20,20 +20,22 @@ from playground.search.properties.checks import unseen
 from playground.search.result import Result
 
 HEAD_START = 1_500_000
-"""The work that a proof may do before the search goes on: about a second."""
+"""The work that the prover may do before the search continues; about a second."""
 
 SHARE = 10
-"""After that, it may do so many times the work of the search."""
+"""The multiple of the search's work that the prover may do after its head start."""
 
 LEAD = 12_000_000
-"""But it never gets further ahead than this, as it may have no end where the search has one."""
+"""The prover's maximum lead, because a proof may not terminate where the search does."""
 
 WIDE = Widths(body=32, ghost=32, copies=16, history=32, time=32)
-"""Memory runs out before these do."""
+"""Field widths so large that memory runs out before they overflow."""
 
 
 class Prover:
-    """proved    nothing breaks in any world within the bounds
+    """The state of a proof attempt.
+
+    proved    no property is violated in any world within the bounds
     obstacle  why there is no proof, once that is known
     """
 
@@ -53,8 +55,9 @@ class Prover:
         return self._regions.count if self._regions else 0
 
     def take_turn(self, searched: Space, transitions: int, must_stop: Callable[[], bool]) -> None:
-        """Catch up with a search that has taken so many steps.  Turns get longer, as each begins by
-        repeating what the last one left unfinished."""
+        """Catch up with a search that has taken this many transitions. Turns get longer, because
+        each first repeats what the last one left unfinished.
+        """
         effort = self._effort
         work = transitions + 2 * CALL * searched.behaviour.calls
         allowed = min(HEAD_START + SHARE * work, LEAD + work)
@@ -72,13 +75,13 @@ class Prover:
         except SearchError as error:
             self.give_up(f"{error}, though perhaps only beyond these bounds")
         except RecursionError:
-            self.give_up("copies of messages nest the state of a node too deeply")
+            self.give_up("duplicate messages nest the state of a node too deeply")
 
     def give_up(self, obstacle: str) -> None:
         self.obstacle, self._regions = obstacle, None
 
     def completed(self, result: Result) -> Result:
-        """What a search has found, with what the proof adds."""
+        """Return the search's result, completed by the proof if there is one."""
         regions = self._regions
         if regions is None or not self.proved:
             return replace(result, no_proof=self.obstacle)
@@ -109,16 +112,16 @@ class Prover:
 
 
 def _require_fit(space: Space) -> None:
-    """Raises Unfit where it matters when, or how often, a message arrives."""
+    """Raise Unfit if it matters when, or how often, a message arrives."""
     faults, start = space.faults, space.start
     failures = total(faults.crashes) or faults.drops or start.down or start.fuses
     ordered = not all(isinstance(action, Ask) for action in faults.extra)
     obstacles = {
-        "links that keep their order": space.fifo,
+        "FIFO links": space.fifo,
         "links with a capacity, or properties of messages in flight": space.counted,
         "shared memory": start.rules.memory,
         "bounded delays": space.timed and space.missed,
-        "a grain of time": faults.grain,
+        "fixed time steps": faults.grain,
         "crashes or losses in rounds": space.rounds and (failures or ordered),
     }
     for what, there in obstacles.items():

@@ -1,4 +1,4 @@
-"""What the searches of regions have in common, with rounds and without."""
+"""The base class of the region searches for asynchronous and round-based models."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from playground.search.proof.effort import REGION, Effort
 from playground.search.proof.judge import RegionJudge
 from playground.search.proof.messages import Messages
 
-# Bytes, measured roughly.
+# Approximate sizes in bytes.
 OF_REGION = 700
 OF_STATE = 80
 OF_VERDICT = 200
 
 
 class Regions(ABC):
-    """Every region within reach.
+    """A search of all reachable regions.
 
-    judges  of all safety properties, and of the goals that no region has reached yet
+    judges  the checkers of all safety properties, and of the goals that no region has reached yet
     """
 
     def __init__(
@@ -46,12 +46,13 @@ class Regions(ABC):
 
     @abstractmethod
     def begin(self) -> None:
-        """Make the first region."""
+        """Create the initial region."""
 
     @abstractmethod
     def explore(self) -> None:
-        """Go on until all regions are judged.  Raises Unfit if there is no proof, and Pause, after
-        which it may be called again."""
+        """Check all regions. Raises Unfit if there is no proof, or Pause, after which it can be
+        called again.
+        """
 
     @property
     def bytes(self) -> int:
@@ -67,4 +68,4 @@ class Regions(ABC):
             self.judges.remove(judge)
 
     def give_up(self, broken: Property) -> NoReturn:
-        raise Unfit(f"{broken.name} may break, though perhaps only beyond these bounds")
+        raise Unfit(f"{broken.name} may be violated, though perhaps only beyond these bounds")

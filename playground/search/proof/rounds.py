@@ -1,4 +1,4 @@
-"""Regions in lock-step rounds: one for each round, and for each way in which it may begin."""
+"""Regions for round-based models: one for each way in which each round may begin."""
 
 from __future__ import annotations
 
@@ -16,12 +16,13 @@ from playground.search.proof.judge import Steps
 from playground.search.proof.regions import Regions
 
 Round = tuple[int, int, tuple[States, ...]]
-"""The messages of a round, the bits of the histories, and the states in which nodes begin it."""
+"""The messages of a round, the bits of the history, and the nodes' states at its start."""
 
 
 class Rounds(Regions):
-    """Between two ticks nodes only listen, so each of them is followed by itself: every message
-    arrives at least once, in any order, and forgeries and inputs come in between."""
+    """Between two ticks nodes only receive, so each is explored separately: every message arrives
+    at least once, in any order, interleaved with forgeries and inputs.
+    """
 
     def begin(self) -> None:
         self._known = set[Round]()
@@ -78,7 +79,7 @@ class Rounds(Regions):
     def _listen(
         self, node: Automaton, first: States, inbox: int, share: Spent
     ) -> set[tuple[int, int]]:
-        """Each state of the round, with the messages that have not arrived yet."""
+        """Return each state of a node in the round, with the messages still undelivered."""
         within, left = self.budgets.within, self.budgets.mask
         due = inbox & ~self.messages.lies
         todo = [(state, due) for state in sorted(first) if within(state & left, share)]
@@ -89,7 +90,7 @@ class Rounds(Regions):
                 if needs & ~inbox or not within(after & left, share):
                     continue
                 if sent or told:
-                    raise Unfit("nodes speak in the middle of a round")
+                    raise Unfit("nodes send or output in the middle of a round")
                 if (then := (after, missing & ~needs)) not in seen:
                     seen.add(then)
                     todo.append(then)

@@ -1,4 +1,4 @@
-"""Checks properties of packed worlds, each only once for what it looks at."""
+"""Checks properties on packed worlds, once for each value of their read sets."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from playground.search.packed.space import Space
 from playground.search.properties.read_sets import Verdicts
 
 BATCH = 16
-"""Fewer worlds are faster to check one by one."""
+"""The number of worlds below which checking them one by one is faster."""
 
 
 class Broken(NamedTuple):
-    """A property is false in `world`, or of the step `move` from there."""
+    """A violation of a property in `world`, or by the step `move` from it."""
 
     property: Property
     verdict: Verdict
@@ -26,8 +26,7 @@ class Broken(NamedTuple):
 
 
 class _Group:
-    """Properties that are asked together, and the worlds, as far as they look at them, of which
-    all has been asked."""
+    """Properties that are checked together, with their read mask and the masked worlds done."""
 
     def __init__(self, properties: Iterable[Property]) -> None:
         self.members = list(properties)
@@ -36,12 +35,12 @@ class _Group:
 
 
 class Checks:
-    """Whether anything is broken in the worlds so far; each is asked about only if a property reads
-    other bits in it than in any before.
+    """The property checks of one search. A world is checked only if it differs from all earlier
+    ones in the bits that a property reads.
 
-    reached   goals that were true in some world
-    images    a world under other names, which the search takes for the same; raises Asymmetric if
-              a safety property does not
+    reached   the goals that held in some world
+    images    returns a world's symmetric images; if a safety property distinguishes them, the check
+              raises Asymmetric
     """
 
     def __init__(
@@ -57,7 +56,7 @@ class Checks:
         self._always = _Group(p for p in properties if p.kind == "always")
         self._goals = _Group(p for p in properties if p.kind == "eventually")
         self._between = _Group(p for p in properties if p.kind == "between")
-        self._verdicts = {id(p): Verdicts(p, space) for p in properties}  # two may have one name
+        self._verdicts = {id(p): Verdicts(p, space) for p in properties}  # names need not be unique
         self._done_steps: set[tuple[int, int]] = set()
         self._changes = [Situations(self._changes_of(i)) for i in range(len(space.pids))]
         for p in self._between.members:
@@ -65,30 +64,30 @@ class Checks:
 
     @property
     def read(self) -> int:
-        """The bits that properties of worlds have looked at."""
+        """The bits that state properties have read."""
         return self._always.read | self._goals.read
 
     @property
     def of_steps(self) -> bool:
-        """Is there a property of steps?"""
+        """Whether there is a step (`between`) property."""
         return bool(self._between.members)
 
     def worlds(self, worlds: Sequence[int]) -> Broken | None:
-        """The first of these worlds in which something is broken."""
+        """Return the first violation in these worlds, if any."""
         broken = self._ask(self._always, worlds)
         if self._goals.members:
             self._ask(self._goals, worlds)
         return broken
 
     def holds(self, p: Property, world: int) -> bool:
-        """Is the goal reached there?"""
+        """Return whether the goal holds in this world, and record it if so."""
         if not self._verdict(self._goals, p, world):
             return False
         self.reached.add(p.name)
         return True
 
     def steps(self, worlds: Sequence[int]) -> Broken | None:
-        """The first step from one of these worlds that breaks something."""
+        """Return the first violation by a step from these worlds, if any."""
         if not self._between.members:
             return None
         done = self._done_steps
@@ -100,7 +99,7 @@ class Checks:
                     if (before, delta) not in done:
                         if broken := self._step(world, move):
                             return broken
-                        if self._between.read != watched:  # one looks at more: once again
+                        if self._between.read != watched:  # the read set grew, so start again
                             return self.steps(worlds)
                         done.add((before, delta))
         return None
@@ -157,7 +156,7 @@ class Checks:
         return verdict
 
     def watched(self) -> tuple[int, Table]:
-        """The bits that properties of steps look at, and how the next step may change them."""
+        """Return the bits that step properties read, and a table of the steps that change them."""
         space, read = self.space, self._between.read
         table = []
         for i, changes in enumerate(self._changes):
@@ -189,7 +188,7 @@ class Checks:
                 return Broken(p, verdict, world, move)
             if not all(self._pair(p, *other) for other in images):
                 raise Asymmetric(p.name)
-            self._pair(p, after, after)  # what it looks at in the next step, too
+            self._pair(p, after, after)  # learn what it will read in the next step
         return None
 
     def _pair(self, p: Property, world: int, after: int) -> Verdict:
@@ -204,7 +203,7 @@ class Checks:
 
 
 def unseen(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
-    """The safety properties that see facts of which there never were any: they hold of nothing."""
+    """Return the safety properties that hold vacuously because their observations stayed empty."""
     observed = space.start.rules.observed
     empty = {o for o in observed if not (isinstance(o, InFlight) or any(_all_seen(space, o)))}
     safe = (p for p in properties if p.kind != "eventually")
@@ -212,7 +211,7 @@ def unseen(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
 
 
 def _all_seen(space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
-    """What was ever seen of it, in some world: of a node, or in order."""
+    """Yield every value that an observation had in any world, per node or as a trace."""
     k = space.behaviour.place(observation)
     if isinstance(observation, Trace):
         return (told[k] for told in space.histories)

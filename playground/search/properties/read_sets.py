@@ -1,4 +1,4 @@
-"""What properties look at: observations, and fields of nodes."""
+"""Read sets: the observations and node fields that a property depends on."""
 
 from __future__ import annotations
 
@@ -20,18 +20,18 @@ from playground.search.properties.view import ALL, ANY, CLOCK, DOWN, Field, View
 
 
 class ReadSet:
-    """fields  of nodes that some properties were ever seen to look at"""
+    """The observations of a property, and the node fields that it has read so far."""
 
     def __init__(self, behaviour: Behaviour, observations: Iterable[Observation[Any]]) -> None:
         self.fields = frozenset[Field]()
         self._sets = [behaviour.place(o) for o in observations if not isinstance(o, Trace)]
 
     def facts(self, facts: Facts) -> Facts:
-        """Those of them that are looked at."""
+        """Return the observed facts that the property reads."""
         return tuple(facts[k] for k in self._sets)
 
     def look(self, body: Body) -> tuple[Any, ...]:
-        """What is seen of a node and its layers."""
+        """Return the projection of a node and its layers onto the read set."""
         found: list[Any] = [body.down] if DOWN in self.fields else []
         found += [body.clock] if CLOCK in self.fields else []
         roles = tuple(role for role, name in self.fields if name == ANY)
@@ -45,7 +45,7 @@ class ReadSet:
         return tuple(found)
 
     def judged(self, p: Property, space: Space, *worlds: int) -> tuple[Verdict, int]:
-        """The verdict of a property on these worlds, and the bits of them that it depends on."""
+        """Evaluate a property on these worlds, and return its verdict and the bits that it read."""
         views = [View(space, world, p.sees) for world in worlds]
         with watching() as fields:
             verdict = asked(p, *views)
@@ -54,10 +54,10 @@ class ReadSet:
 
 
 class Verdicts:
-    """The verdicts of one property, evaluated once for all worlds that look alike to it.
+    """The verdicts of one property, evaluated once for all worlds that it cannot distinguish.
 
     A deterministic property takes the same path through worlds that agree on everything it has
-    read.  So the cache is keyed by the read set, and emptied whenever that grows.
+    read. So the cache is keyed by the read set, and emptied whenever that grows.
 
     read     the bits that it depends on
     version  how often the read set has grown

@@ -1,4 +1,4 @@
-"""A packed world as a property sees it."""
+"""Presents a packed world to a property, and records what the property reads."""
 
 from __future__ import annotations
 
@@ -19,17 +19,17 @@ R = TypeVar("R", bound=Role)
 Field = tuple[type[Role], str]
 
 ALL = "*"
-"""The name that stands for all fields of a role, and more."""
+"""The pseudo field that stands for a role's entire state."""
 
 ANY = "?"
-"""The name that stands for which nodes and layers of a role there are."""
+"""The pseudo field that stands for the set of nodes and layers that have a role."""
 
 DOWN: Field = (Role, "down")
 CLOCK: Field = (Role, "clock")
 
 
 class _Notes:
-    """Where it is noted which fields of nodes are read."""
+    """The current destination for the record of fields read."""
 
     def __init__(self) -> None:
         self.fields = set[Field]()
@@ -37,7 +37,7 @@ class _Notes:
 
     @contextmanager
     def of(self, fields: set[Field]) -> Iterator[set[Field]]:
-        """Meanwhile they are noted there."""
+        """Record reads in `fields` for the duration of the block."""
         before, self.fields = self.fields, fields
         try:
             yield fields
@@ -50,8 +50,9 @@ _NOTES = _Notes()
 
 @contextmanager
 def watching() -> Iterator[set[Field]]:
-    """The fields of nodes that are read meanwhile.  Who compares nodes or takes them apart may have
-    looked at all."""
+    """Collect the node fields that are read in the block. Comparing or unpacking a node counts as
+    reading all its fields.
+    """
     read = object.__getattribute__
 
     def note(node: Role, name: str) -> Any:
@@ -70,7 +71,7 @@ def watching() -> Iterator[set[Field]]:
 
 
 class View:
-    """A packed world as a property sees it; `read` grows by the bits that are looked at."""
+    """The `System` of a packed world. `read` accumulates the bits that are accessed."""
 
     def __init__(self, space: Space, world: int, sees: tuple[Observation[Any], ...]) -> None:
         self.read = 0
@@ -106,7 +107,7 @@ class View:
         k = space.behaviour.place(observation)
         self.read |= space.all_ghosts
         parts, rest = [], self._world & space.all_ghosts
-        while rest:  # of most of many nodes nothing has been seen
+        while rest:  # in a large cluster, most nodes have no facts
             i = bisect_left(space.ghosts, rest.bit_length(), key=lambda field: field.at) - 1
             parts.append(space.ghost[i].facts[rest >> space.ghosts[i].at][k])
             rest &= ~space.ghosts[i].mask
@@ -119,20 +120,20 @@ class View:
         return space.told(self._world)[space.behaviour.place(trace)]
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """It depends on all bits of the network, also on those of messages still to come."""
+        """Read the whole network, including the bits of messages that have not appeared yet."""
         granted(messages, self._sees)
         self.read |= self._space.traffic
         kind, contents = messages.kind, self._space.network.contents(self._world)
         found = [(e.src, e.dst, e.message) for e in contents if isinstance(e.message, kind)]
-        ordered = self._space.fifo  # then those of one link stay in their order
+        ordered = self._space.fifo  # keep each FIFO link's order
         return sorted(found, key=lambda each: each[:2] if ordered else repr(each))
 
     def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
-        """The nodes and layers of a role, each with whether its node is down."""
+        """Return the nodes and layers of a role, each with whether its node is down."""
         space = self._space
         found: list[tuple[R, bool]] = []
         _NOTES.fields.add((role, ANY))
-        with _NOTES.of(set()):  # it is not the property that takes nodes apart
+        with _NOTES.of(set()):  # these reads are ours, not the property's
             for i in space.members(role):
                 field = space.bodies[i]
                 self.read |= field.mask
@@ -143,6 +144,6 @@ class View:
 def asked(p: Property, *views: View) -> Verdict:
     try:
         return p(*views)
-    except Exception as error:  # whatever a property of somebody's protocol may raise
+    except Exception as error:  # the check is protocol code
         said = f"{type(error).__name__}: {error}"
         raise PropertyRaised(f"the property {p.name} raised {said}") from error

@@ -2,14 +2,14 @@
 
 run          the runner: applies one chosen action at a time
 checker      checks safety properties along a run
-uniform      the strategy of random walks; the rest is the fuzzer's
+uniform      the strategy of random walks; the other modules belong to the fuzzer
 plan         what the fuzzer may do to a protocol
 limits       which actions stay inside the model
 inputs       the workload, repeated and varied
 traitors     what Byzantine nodes send
 adversary    the moves that strategies are made of
 strategies   ways to combine moves
-epochs       one more, for protocols with leaders
+epochs       a strategy for protocols with leaders
 features     abstractions of states and steps
 corpus       runs that ended in rare states
 convergence  continues a run without faults, towards its goals

@@ -35,21 +35,21 @@ from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.traitors import improvised
 
 PROBES = 4
-"""Candidates that a move tries, to find one with an effect."""
+"""The number of candidates that a move tries in order to find one with an effect."""
 
 ENDLESS = 300
-"""Choices in a row, or batches of messages in one round, after which a run moves on."""
+"""The limit on consecutive choices, and on batches of messages in one round."""
 
 
 class Rates(NamedTuple):
-    """Probabilities that hold for one run.
+    """The fault probabilities of one run.
 
     crash_point  that a step ends in a crash
     reboot       that a crashed node recovers at once
     loss         that a message which cannot be delayed any longer is lost
-    improvise    that a lie is made from the run and not taken from the prepared ones
-    second       that the traitors back what an honest node has just sent
-    pause        that time skips some deadlines, where delays have no bound
+    improvise    that a forgery is derived from the run instead of taken from the prepared ones
+    second       that the traitors echo what a correct node has just sent
+    pause        that time skips some deadlines, if delays are unbounded
     """
 
     duplicate: float = 0
@@ -125,7 +125,7 @@ class Adversary:
         )
 
     def choose(self, pid: Pid) -> None:
-        """Decide the open choices of a node."""
+        """Resolve a node's pending choices at random."""
         for _ in range(ENDLESS):
             options = self.run.agenda(pid).options
             if not (options and self.attempt(self.random.choice(options))):
@@ -163,7 +163,7 @@ class Adversary:
         return False
 
     def deliver_delayed(self, side: Sequence[Pid]) -> None:
-        """Deliver any message in flight, even one that only draws a reply."""
+        """Deliver any message in flight, even one that only causes a reply."""
         if delayed := [e for e in self.run.network if e.dst in side]:
             self.deliver(self.random.choice(delayed))
 
@@ -208,7 +208,7 @@ class Adversary:
         if deaf or self._nesting > PROBES or not self.limits.allows(run, forge):
             return
         if run.has_effect(Deliver(run.runner.forgery(lie, run.corrupt).made), forge):
-            self._nesting += 1  # the reply to a lie may be seconded in turn
+            self._nesting += 1  # the reply to a forgery may be echoed in turn
             self.deliver(*run.apply(forge))
             self._nesting -= 1
 
@@ -255,7 +255,7 @@ class Adversary:
             self.choose(pid)
 
     def _pass_time(self, side: Sequence[Pid]) -> None:
-        """Without a delay bound, the nodes outside `side` are paused: their timers fire late."""
+        """Advance time. Without a delay bound, nodes outside `side` pause and fire timers late."""
         run, delay = self.run, self.run.model.delay
         assert run.now is not None
         if delay is not None:

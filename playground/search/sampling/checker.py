@@ -1,4 +1,4 @@
-"""Checks properties along random runs, once for all states that look alike to a property."""
+"""Checks properties along random runs, once for all states that a property cannot distinguish."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from playground.search.packed.behaviour import Behaviour
 R = TypeVar("R", bound=Role)
 
 CACHED = 20_000
-"""Verdicts that are kept for each property."""
+"""The maximum number of cached verdicts per property."""
 
 VERDICT_BYTES = 600
-"""Roughly what a cached verdict keeps alive."""
+"""The approximate memory that a cached verdict retains."""
 
 
 class Snapshot(NamedTuple):
-    """What properties can see of a run.  The network is empty unless one of them observes it."""
+    """The state that properties can read. The network is empty unless one of them observes it."""
 
     bodies: tuple[int, ...]
     ghosts: tuple[Any, ...]
@@ -68,7 +68,7 @@ class Check:
         return verdict
 
     def stutters(self, before: Snapshot, after: Snapshot) -> bool:
-        """Whether a step changes nothing that the property reads.  Sessions skip such steps."""
+        """Return whether a step changes nothing that the property reads, as sessions skip those."""
         old, new = _View(self, before), _View(self, after)
         return (
             not self.reads_time
@@ -104,13 +104,13 @@ class Checker:
         return VERDICT_BYTES * cached
 
     def check_state(self, state: Snapshot) -> None:
-        """Raises Violated."""
+        """Check the invariants on a state. Raises Violated."""
         for check in self._invariants:
             if not check.holds(state):
                 raise Violated(check.property)
 
     def check_step(self, before: Snapshot, after: Snapshot) -> None:
-        """Raises Violated.  Properties of single nodes see each step of a node only once."""
+        """Check the step properties; per-node ones once per node transition. Raises Violated."""
         pairs = enumerate(zip(before.bodies, after.bodies, strict=True))
         steps = {(i, old, new) for i, (old, new) in pairs if old != new}
         for check in self._global if steps <= self._local_steps else self.transitions:

@@ -1,7 +1,7 @@
 """Continues a run without faults, to see whether it still reaches its goals.
 
-This is a fast filter with timers in random order.  A goal that it misses is only a suspect, which
-the live schedule has to miss as well.
+This is a fast filter that fires timers in random order. A missed goal is reported only if the live
+schedule misses it as well.
 """
 
 from __future__ import annotations
@@ -24,17 +24,18 @@ from playground.search.sampling.limits import Limits
 from playground.search.sampling.run import Run
 
 STEPS = 600
-"""Steps that a run gets to reach its goals after each round of requests."""
+"""The number of steps that a run gets to reach its goals after each round of requests."""
 
 QUIET = 30
-"""Timeouts in a row that change no node, after which waiting is pointless."""
+"""The number of consecutive timeouts without effect after which a run is considered stuck."""
 
 RETRIES = 2
-"""Rounds of new requests after the first.  A request may be lost by design, as when it is
-forwarded to a former leader."""
+"""The number of rounds of new requests after the first. A request may be lost by design, as when it
+is forwarded to a former leader.
+"""
 
 SERIAL = 20
-"""Where the values of new requests start, beyond those used while there were faults."""
+"""The first serial number of new requests, above those used while there were faults."""
 
 
 class Stall(NamedTuple):
@@ -102,8 +103,9 @@ def _excuses(run: Run) -> set[Excuse]:
 
 
 def _tolerated(limits: Limits) -> frozenset[Pid]:
-    """Return the nodes that may stay down: those of whose role the model lets only a minority
-    fail.  A lone coordinator or proposer may block everybody until it is back."""
+    """Return the nodes that may stay down: those whose role tolerates a minority of failures. A
+    lone coordinator or proposer may block all others until it recovers.
+    """
     nodes = limits.plan.start.nodes
     peers = Counter(type(nodes[pid]) for pid in limits.counted)
     most = limits.model.crashes + limits.byzantine
@@ -111,8 +113,9 @@ def _tolerated(limits: Limits) -> frozenset[Pid]:
 
 
 def _expects_progress(adversary: Adversary) -> bool:
-    """Nothing is owed if all clients are down, or if more nodes have crashed than may be down at
-    once: a node that is still recovering counts as failed, and the core cannot tell."""
+    """Return whether progress is required. It is not if all clients are down, or if more nodes have
+    crashed than may be down at once: the core cannot tell whether one is still recovering.
+    """
     inputs, run = adversary.limits.plan.inputs, adversary.run
     limits = adversary.limits
     crashed = {
@@ -146,7 +149,7 @@ def _new_requests(adversary: Adversary, stuck: bool, last: bool) -> list[Request
 
 
 def _reports(run: Run, limits: Limits) -> Iterator[Ask]:
-    """Yield what accurate oracles report."""
+    """Yield the reports of accurate oracles."""
     for kind, takers in limits.takers.items():
         up = [pid for pid in takers if pid not in run.down]
         reports: list[Input] = [Appoint(pid) for pid in up[:1]]

@@ -1,5 +1,4 @@
-"""Saved runs that ended in rare states.  Continuing them reaches bugs that need several unlikely
-things in a row."""
+"""Saved runs that ended in rare states, which the fuzzer continues to reach deep bugs."""
 
 from __future__ import annotations
 
@@ -11,10 +10,10 @@ from playground.search.sampling.adversary import Adversary
 from playground.search.sampling.features import Features
 
 TOURNAMENT = 4
-"""Entries that are compared to pick one."""
+"""The number of entries that are compared to pick one."""
 
 STEPS_PER_VISIT = 20
-"""A run that is this much longer counts as visited once more."""
+"""The number of steps that cost an entry as much as one visit."""
 
 
 @dataclass
@@ -46,7 +45,7 @@ class _Pool:
 
 
 class Corpus:
-    """Each kind of feature has its own pool, or the many states would crowd out the rest."""
+    """The saved runs, with one pool per kind of feature so that states cannot crowd out others."""
 
     def __init__(self, features: Features) -> None:
         self._features = features

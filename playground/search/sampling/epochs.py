@@ -1,7 +1,7 @@
 """A strategy for protocols with quorums and leaders.
 
-Their bugs need several leaders in a row, each of which gets some work done with a bare quorum and
-leaves some unfinished.  Faults at random rarely let a leader get that far.
+Their bugs need several leaders in a row, each of which completes some work with a bare quorum and
+leaves some unfinished. Random faults rarely let a leader get that far.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.strategies import BURST, Strategy
 
 HOPS = 10
-"""Message delays after which an exchange counts as finished."""
+"""The number of message delays after which an exchange counts as finished."""
 
 
 def epoch(strategy: Strategy) -> None:
@@ -43,7 +43,7 @@ def _quorum(strategy: Strategy) -> list[Pid]:
     tolerated = min(run.model.crashes + limits.byzantine, (len(limits.counted) - 1) // 2)
     count = min(max(tolerated, 1), len(honest) - 1) if honest and random.random() < 0.85 else 0
     isolated = random.sample(honest, count)
-    latest = next(iter(_recently_active(run)), None)  # it may be the only one that knows something
+    latest = next(iter(_recently_active(run)), None)  # it may hold state that no other node has
     if isolated and latest and latest in honest and random.random() < 0.5:
         isolated[0] = latest
     return [pid for pid in run.pids if pid not in isolated]

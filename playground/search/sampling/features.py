@@ -23,14 +23,15 @@ class Features:
         self._changes: dict[Change, Hashable] = {}
 
     def of_state(self, run: Run) -> Hashable:
-        """For each variable, how many nodes agree on it."""
+        """Return, for each variable, how many nodes agree on its value."""
         rows = [self._of(i, body).items() for i, body in enumerate(run.bodies)]
         counts = Counter([field for row in rows for field in row if field[1]])
         return tuple(sorted(tuple([counts.get(field, 0) for field in row]) for row in rows))
 
     def of_conflict(self, run: Run) -> Hashable:
-        """If two nodes have different entries at one position of a log, the lengths of all logs and
-        which counters have moved; otherwise None.  Any Map with integer keys counts as a log."""
+        """If two nodes have conflicting log entries, return the lengths of all logs and which
+        counters have moved; otherwise None. Any Map with integer keys counts as a log.
+        """
         rows = [self._of(i, body) for i, body in enumerate(run.bodies)]
         entries: dict[tuple[str, int], Any] = {}
         for name, log in ((n, v) for row in rows for n, v in row.items() if _is_log(v)):
@@ -39,7 +40,7 @@ class Features:
         return None
 
     def truncates(self, change: Change) -> bool:
-        """Did a running node remove or overwrite entries of a log?"""
+        """Return whether a running node removed or overwrote entries of a log."""
         i, before, _, after = change
         new = self._of(i, after)
         return not self._behaviour.bodies[i][after].down and any(
@@ -48,8 +49,9 @@ class Features:
         )
 
     def of_change(self, change: Change) -> Hashable:
-        """The kind of event, and how each variable changed.  A vote from an older term that is
-        counted, or a log that loses entries, is a feature of its own."""
+        """Return the kind of event and how each variable changed. Counting a vote from an older
+        term, or truncating a log, is then a feature of its own.
+        """
         found = self._changes.get(change)
         if found is None:
             i, before, action, after = change

@@ -36,29 +36,29 @@ PORTFOLIO: tuple[tuple[Callable[[Strategy], None], int], ...] = (
     (Strategy.hold_kinds, 5),
     *[(epoch, 3)] * 4,
 )
-"""The kinds of phase, each with how many of them make a short run."""
+"""The kinds of phase, each with the number of phases in a short run."""
 
 INPUTS = 8
-"""Inputs in a run beyond the workload, at most.  Checking long histories takes long."""
+"""The maximum number of inputs beyond the workload, because long histories are slow to check."""
 
 LONGEST_RUN = 600
-"""Steps after which a run starts no further phase."""
+"""The number of steps after which a run starts no further phase."""
 
 RESUME = 0.45
 """The share of runs that continue one from the corpus."""
 
 CHECK_COST = 10
-"""Steps that are charged for a liveness check besides those it takes."""
+"""The steps charged for a liveness check in addition to those it takes."""
 
 CACHED_REACTIONS = 100_000
-"""Beyond this many, the next batch starts with an empty cache, which bounds memory."""
+"""The cache size above which the next batch starts with an empty cache, to bound memory."""
 
 Kind = Literal["safety", "exception", "liveness"]
 """Kinds of failure, the most serious first."""
 
 
 class Failure(NamedTuple):
-    """A run that went wrong.  `name` is that of the property, and empty if a handler raised."""
+    """A failed run. `name` is the violated property, or empty if a handler raised."""
 
     kind: Kind
     name: str
@@ -67,7 +67,7 @@ class Failure(NamedTuple):
 
 @dataclass
 class Effort:
-    """How much was tried."""
+    """Counts of the runs, steps and liveness checks done."""
 
     runs: int = 0
     steps: int = 0
@@ -80,7 +80,7 @@ class Effort:
 
 @dataclass
 class Tally:
-    """What batches have tried, and the first of their most serious failures."""
+    """The total effort of some batches, and the first of their most serious failures."""
 
     effort: Effort = field(default_factory=Effort)
     failure: Failure | None = None

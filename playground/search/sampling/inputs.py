@@ -13,7 +13,7 @@ from playground.protocol import Input, Pid
 
 
 class Fresh(NamedTuple):
-    """Stands for a value that no earlier input of the run had."""
+    """A placeholder for a value that no earlier input of the run had."""
 
     values: Sequence[Any]
 
@@ -39,16 +39,16 @@ class Request(NamedTuple):
     templates: tuple[Template, ...]
 
     def draw(self, random: Random, serial: int) -> Ask:
-        """`serial` counts the inputs that were drawn earlier in the run."""
+        """Draw the inputs. `serial` counts those that were drawn earlier in the run."""
         first, *rest = (t.draw(random, serial + n) for n, t in enumerate(self.templates))
         return Ask(self.pid, first, tuple(rest))
 
 
 @dataclass(frozen=True)
 class Inputs:
-    """What the nodes may be asked.
+    """The inputs that the fuzzer may give to nodes.
 
-    workload  each of these at most once
+    workload  each is given at most once
     repeats   the requests of the workload, at every node of the same role
     others    inputs that nodes accept and the workload does not use
     """
@@ -58,7 +58,7 @@ class Inputs:
     others: tuple[Request, ...] = ()
 
     def exceeded_by(self, actions: Iterable[Action]) -> bool:
-        """Whether these actions include a request beyond the workload."""
+        """Return whether these actions include a request beyond the workload."""
         kinds = {t.kind for request in (*self.repeats, *self.others) for t in request.templates}
         asks = (a for a in actions if isinstance(a, Ask) and type(a.input) in kinds)
         planned = Counter((a.pid, each) for a in self.workload for each in (a.input, *a.then))

@@ -1,7 +1,7 @@
-"""Which actions stay inside the model.  Both the strategies and the shrinker go through here.
+"""Decides which actions stay inside the model, for both the strategies and the shrinker.
 
-`core.assumptions.breaches` says the same after the fact, and every counterexample is replayed
-against it.  The core has no rules for oracles; those here match the live schedule.
+`core.assumptions.breaches` makes the same decision after the fact, and every counterexample is
+replayed against it. The core has no rules for oracles; those here match the live schedule.
 """
 
 from __future__ import annotations
@@ -18,8 +18,9 @@ from playground.search.sampling.run import Run
 
 
 def _survives_reboots(plan: Plan) -> bool:
-    """Paxos with two acceptors tolerates no crash, but only its progress depends on that.  Stable
-    fields show that a protocol is meant to stay safe across a reboot."""
+    """Return whether the protocol should stay safe across a reboot, as stable fields indicate.
+    Paxos with two acceptors tolerates no crash, but only its progress depends on that.
+    """
     model = plan.start.rules.model
     if model.byzantine or not model.recovery:
         return False

@@ -12,11 +12,11 @@ from playground.search.sampling.inputs import Inputs
 
 @dataclass(frozen=True)
 class Plan:
-    """The faults are those of the model of `start`.
+    """The configuration of a fuzzing campaign. The faults are those of the model of `start`.
 
     perfect_detector  the oracle may suspect only crashed nodes
     traitors          the nodes that may be corrupted, each with its strategies, silence first
-    forgeries         returns prepared lies for a set of traitors
+    forgeries         returns the prepared forgeries for a set of traitors
     workload_goals    names of the goals that are expected only in runs without further inputs
     """
 

@@ -40,16 +40,16 @@ from playground.search.sampling.checker import Checker, Snapshot
 from playground.values import replace
 
 POLL = 32
-"""Steps between two calls of `Runner.poll`."""
+"""The number of steps between two calls of `Runner.poll`."""
 
 Change = tuple[int, int, Action, int]
-"""A node, its state, an action and the different state that it led to, all but one as numbers."""
+"""A node's change of state: (node index, state index, action, next state index)."""
 
 
 class Agenda(NamedTuple):
-    """What a node can do by itself in one state.
+    """The spontaneous actions of a node in one state.
 
-    options    of an open choice, which comes before anything else
+    options    the options of a pending choice, which comes before anything else
     deadlines  the real time at which each timer is due, in models with clocks
     """
 
@@ -59,7 +59,7 @@ class Agenda(NamedTuple):
 
 
 class Runner:
-    """What the runs from one world share.  `poll` may raise an exception to stop a run."""
+    """The caches shared by all runs from one world. `poll` may raise an exception to stop a run."""
 
     def __init__(self, behaviour: Behaviour, poll: Callable[[], None] = lambda: None) -> None:
         self.behaviour = behaviour
@@ -112,7 +112,7 @@ class Run:
     """One run from the runner's world.
 
     network  the messages in flight, oldest first
-    changes  of nodes, since the run was forked or the list was cleared
+    changes  the nodes' changes of state since the run was forked or the list was cleared
     stride   invariants are checked after this many steps that changed something
     """
 
@@ -154,7 +154,7 @@ class Run:
         return [pid for pid in self.pids if pid not in self.down]
 
     def timers(self, pid: Pid) -> list[Fire]:
-        """Return the timers of a node that may fire now, or the options of its open choice."""
+        """Return a node's timers that may fire now, or the options of its pending choice."""
         agenda = self.agenda(pid)
         if agenda.options or self.now is None:
             return agenda.options or agenda.timers
@@ -180,7 +180,7 @@ class Run:
         return max(min(due), now) - now if due else None
 
     def reaches(self, envelope: Envelope) -> bool:
-        """Is the receiver up, and on the sender's side of any partition?"""
+        """Return whether the receiver is up and on the sender's side of any partition."""
         link = envelope.src, envelope.dst
         return envelope.dst not in self.down and link not in self.runner.start.cuts
 
@@ -189,7 +189,7 @@ class Run:
         return next(e for e in self.network if e.dst == envelope.dst and e.src == envelope.src)
 
     def enabled(self, action: Action) -> bool:
-        """Can this happen now, in the order of its link and without a message missing its round?"""
+        """Return whether the action can happen now, respecting FIFO order and round boundaries."""
         match action:
             case Deliver():
                 e = action.envelope
@@ -250,7 +250,7 @@ class Run:
         return self.reaction(pid, action).body != self.bodies[self.runner.index[pid]]
 
     def would_change_receiver(self, envelope: Envelope) -> bool:
-        """Would a message change its receiver or make it raise?  It need not be in flight."""
+        """Return whether a message, in flight or not, would change its receiver or raise."""
         if not self.reaches(envelope) or self.agenda(envelope.dst).options:
             return False
         try:

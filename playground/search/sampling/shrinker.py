@@ -16,7 +16,7 @@ Actions = tuple[Action, ...]
 
 
 class Shrinker:
-    """Replays parts of a failed run.  `stall` and `raised` describe the latest that failed too."""
+    """Replays parts of a failed run. `stall` and `raised` describe the latest failed replay."""
 
     def __init__(self, fuzzer: Fuzzer, failure: Failure) -> None:
         self._runner, self._limits, self._failure = fuzzer.runner, fuzzer.limits, failure

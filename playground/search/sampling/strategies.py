@@ -17,7 +17,7 @@ from playground.search.sampling.adversary import Adversary, Rates
 Move = Callable[[Sequence[Pid]], object]
 
 BURST = 80
-"""Deliveries in one phase, at most."""
+"""The maximum number of deliveries in one phase."""
 
 
 class Strategy:
@@ -164,7 +164,9 @@ class Strategy:
         return self.random.choices(self._moves, self._weights)[0]
 
     def _repeats(self, move: Move) -> int:
-        """With clocks, a partition has to outlast several heartbeats before anything expires."""
+        """Return how often to repeat a move. With clocks, a partition must outlast several
+        heartbeats before anything expires.
+        """
         waits = self.run.now is not None and move in (
             self.adversary.timeout,
             self.adversary.suspect,

@@ -13,7 +13,7 @@ from playground.search.sampling.run import Run
 from playground.values import Record, fixed, replace
 
 RECENT = 12
-"""Lies are mostly made from this many of the latest messages."""
+"""The number of latest messages from which forgeries are mostly derived."""
 
 
 def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
@@ -34,8 +34,9 @@ def corruptions(limits: Limits, random: Random) -> list[Corrupt]:
 
 
 def improvised(run: Run, receivers: Sequence[Pid], random: Random) -> Envelope | None:
-    """Make a lie from a message of this run, which reaches views and certificates that no prepared
-    list has.  It is repeated in a traitor's name, or mixed with another message of its kind."""
+    """Derive a forgery from a message of this run, by repeating it in a traitor's name or mixing it
+    with another of its kind. This reaches views and certificates that no prepared list has.
+    """
     seen = run.delivered()
     recent = seen[-RECENT:] + run.network[-RECENT:]
     if not recent:

@@ -120,7 +120,7 @@ class Uniform:
                 yield SetClock(pid, rate), "drifts"
 
     def _take(self, action: Action, budget: str) -> bool:
-        """Return False for a fault that would spend its budget without any effect."""
+        """Take an action, or return False if it would spend its budget without any effect."""
         run = self._run
         if isinstance(action, Forge):
             run.runner.behaviour.forged.add(type(action.envelope.message))

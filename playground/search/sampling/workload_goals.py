@@ -1,6 +1,6 @@
 """Detects goals that describe the outcome of the workload, such as "the log is a, b".
 
-Any further request puts such a goal out of reach, which is no bug of the protocol.
+Any further request puts such a goal out of reach, which is not a bug in the protocol.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from playground.search.sampling.plan import Plan
 from playground.search.sampling.run import Run, Runner
 
 PROBES = 3
-"""Requests that are tried ahead of the workload."""
+"""The number of requests that are tried ahead of the workload."""
 
 
 def with_workload_goals(plan: Plan) -> Plan:
@@ -41,7 +41,7 @@ def with_workload_goals(plan: Plan) -> Plan:
 
 
 def _misses(runner: Runner, plan: Plan, name: str, first: Request | None) -> bool:
-    """Whether a fault-free run that starts with this request misses the goal, or loses it."""
+    """Return whether a fault-free run that starts with this request misses or loses the goal."""
     checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
     run, limits = Run(runner, checker), Limits(plan)
     try:

@@ -1,11 +1,10 @@
-"""Worlds that differ only by the names of interchangeable nodes count as one.
+"""Canonical forms for symmetry reduction: worlds that are equal up to renaming count as one.
 
-The nodes of a role are put in the order of what can be said of each without names: its state, and
-the messages from it and to it.  Where two look alike their order is left as it is, so some worlds
-that are the same are still told apart: that costs a little time, and no violation is missed.
-Whether the protocol really treats these nodes alike is sampled here, and verified in
-`detection.py`; properties are asked under other names, too.  Every counterexample is replayed
-with the true names.
+The interchangeable nodes are sorted by a signature without names: their state, and the messages
+from and to them. Ties keep their order, so some equivalent worlds stay distinct; that costs a
+little time but misses no violation. That the protocol really is symmetric is sampled here and
+verified in `detection.py`, and properties are also checked on renamed worlds. Every counterexample
+is replayed with the real names.
 """
 
 from __future__ import annotations
@@ -38,33 +37,33 @@ from playground.values import text
 
 
 def members(start: World, role: str) -> tuple[Pid, ...]:
-    """The nodes of a role, by its name.  Raises SearchError if there are not two."""
+    """Return the nodes of a named role. Raises SearchError if there are fewer than two."""
     found = nodes_of(start, role)
     if len(found) < 2:
         roles = sorted({type(node).__name__ for node in start.nodes.values()})
         raise SearchError(
-            f"there are no two nodes of a role {role} to be interchanged; there are "
+            f"symmetry needs at least two nodes of the role {role}; the roles are "
             f"{', '.join(roles)}"
         )
     return found
 
 
 TRIALS = 1_000
-"""In so many worlds it is tried whether nodes can really change places."""
+"""The number of worlds in which the symmetry is tested."""
 
 SMALL = 4
-"""Properties are asked under all orders of so many names; of more, with any two of them swapped."""
+"""The largest group for which properties are checked under all permutations, not just swaps."""
 
 SAMPLES = 20_000
-"""A larger group is trusted once about so many worlds have been renamed to check it."""
+"""The number of test renamings after which a larger group is trusted."""
 
 
 def obstacle(space: Space) -> str:
-    """Why no nodes can be interchanged here; "" if some may."""
+    """Return why symmetry reduction does not apply to this space, or ""."""
     if space.fifo:
-        return "nodes can only be interchanged where links keep no order"
+        return "symmetry reduction does not support FIFO links"
     if any(part._makers for node in space.start.nodes.values() for _, part in stack(node)):
-        return "nodes can't be interchanged where layers come in many instances"
+        return "symmetry reduction does not support layers with many instances"
     return ""
 
 
@@ -73,7 +72,7 @@ def clients(space: Space) -> set[Pid]:
 
 
 class Symmetry:
-    """The worlds of a space modulo the names of some nodes, which the user says are alike."""
+    """A space modulo permutations of nodes that the user has declared interchangeable."""
 
     trials = TRIALS
 
@@ -81,7 +80,7 @@ class Symmetry:
         if why := obstacle(space):
             raise SearchError(why)
         if asked := [pid for pid in pids if pid in clients(space)]:
-            raise SearchError(f"{asked[0]} is asked something, and so differs from the others")
+            raise SearchError(f"{asked[0]} receives an input, so it differs from the others")
         self.space = space
         network = space.network.below if isinstance(space.network, WithHistory) else space.network
         assert isinstance(network, PackedBag)
@@ -102,22 +101,22 @@ class Symmetry:
         self._compare(space.first)
 
     def canonical(self, world: int) -> int:
-        """The one that stands for all that differ by names."""
+        """Return the representative of the world's symmetry class."""
         if self._fresh != self._network.kinds:
             self._refresh()
         order = self._order(world)
         return world if order is None else self._renamed(world, order)
 
     def images(self, world: int) -> list[int]:
-        """The same world under other names."""
+        """Return the world under the other permutations that are tested."""
         return [self._by_names(world, order) for order in self._others]
 
     def verify(self) -> Iterator[None]:
-        """Make the checks that `advance` has left for later; yields where there may be a break."""
+        """Run the checks that `advance` has deferred, yielding wherever the search may stop."""
         return iter(())
 
     def improvise(self, node: int) -> None:
-        """As that of a space."""
+        """Stop caching a node's steps; see `Space.improvise`."""
         self.space.improvise(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
@@ -129,7 +128,7 @@ class Symmetry:
         return tuple({a: b, b: a}.get(pid, pid) for pid in self._group)
 
     def _refresh(self) -> None:
-        """Which bits are whose, now that there are new kinds of messages."""
+        """Recompute each node's bit masks after new messages have appeared."""
         space, network = self.space, self._network
         self._fresh = network.kinds
         own = [b.mask | g.mask for b, g in zip(space.bodies, space.ghosts, strict=True)]
@@ -144,9 +143,9 @@ class Symmetry:
             self._rest &= ~mask
 
     def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
-        """As that of a network."""
+        """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
         network, canonical = self.space.network, self.canonical
-        known: set[int] = set()  # by other names
+        known: set[int] = set()  # successors before canonicalisation
         count = 0
         for world in worlds:
             if self._samples > SAMPLES and len(self._group) > SMALL:
@@ -170,7 +169,7 @@ class Symmetry:
         return count
 
     def _is_novel(self, world: int) -> bool:
-        """May something happen to a node here that has not yet happened to it in this state?"""
+        """Return whether some node has a move here that it has not yet had in its current state."""
         space, before = self.space, len(self._tried)
         for i, body in enumerate(space.bodies):
             bits = world & space.mask(i)
@@ -181,8 +180,9 @@ class Symmetry:
         return len(self._tried) > before
 
     def _compare(self, world: int) -> None:
-        """Raises Unlike if two neighbours of the group can't change places: if something else
-        may happen then, or the nodes begin otherwise."""
+        """Raise Unlike if swapping two adjacent members changes the successors or the initial
+        world.
+        """
         after = self.space.after
         moves = [move for move in self.space.moves(world) if _is_plain(move)]
         for a, b in pairwise(self._group):
@@ -194,7 +194,7 @@ class Symmetry:
             if expected != reached or (world == self.space.first != other):
                 role = type(self.space.start.nodes[a]).__name__
                 said = f"{a} and {b} can't be interchanged, though each is a {role}"
-                raise Unlike(f"{said}: by each other's names they do something else", (a, b))
+                raise Unlike(f"{said}: they behave differently when swapped", (a, b))
 
     def _by_names(self, world: int, order: tuple[Pid, ...]) -> int:
         self._samples += 1
@@ -203,7 +203,7 @@ class Symmetry:
         return self._renamed(world, order)
 
     def path(self, seen: Seen, world: int, last: Move | None) -> tuple[Action, ...]:
-        """The actions that lead there from the start, by the names that the nodes have in it."""
+        """Return the actions that lead to a world, with the renamings undone."""
         worlds = [world]
         while (before := seen[worlds[-1]]) is not None:
             worlds.append(before)
@@ -227,18 +227,18 @@ class Symmetry:
         raise Mismatch("a step of the search can't be found again")
 
     def _order(self, world: int) -> tuple[Pid, ...] | None:
-        """Which member comes first, second, ...; None if they stand in that order already."""
+        """Return the members in canonical order, or None if they already are."""
         looks = [look[world & mask] for mask, look in self._concerning]
         if looks == sorted(looks):
             return None
         return tuple([self._group[k] for k in sorted(self._places, key=looks.__getitem__)])
 
     def _number(self, pid: Pid, bits: int) -> int:
-        """Of how a node looks."""
+        """Return the interned index of a node's signature."""
         return self._numbers.setdefault(self._look(pid, bits), len(self._numbers))
 
     def _look(self, pid: Pid, bits: int) -> str:
-        """What can be said of a node without names."""
+        """Return a node's signature: its state, facts and messages without the members' names."""
         space, i = self.space, self.space.pids.index(pid)
         names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
         body = space.body(i, bits)
@@ -254,7 +254,7 @@ class Symmetry:
         return repr((state, body.down, body.fuse, times, facts, messages))
 
     def _renamed(self, world: int, order: tuple[Pid, ...]) -> int:
-        """The first of the order takes the first name, and so on."""
+        """Rename the members so that the k-th in `order` gets the k-th name."""
         parts = self._moved.get(order)
         if parts is None:
             names = self._names(order)
@@ -271,7 +271,7 @@ class Symmetry:
         return dict(zip(order, self._group, strict=True))
 
     def _part(self, i: int, names: Names, bits: int) -> int:
-        """A node, what was seen of it and the messages for it, under other names."""
+        """Return the renamed bits of one node's state, facts and inbox."""
         space = self.space
         j = space.pids.index(names.get(space.pids[i], space.pids[i]))
         body = renamed_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
@@ -287,12 +287,12 @@ class Symmetry:
         return self.space.with_told(0, renamed(self.space.told(bits), names))
 
     def _inverse(self, order: tuple[Pid, ...] | None) -> Names:
-        """From the names after a renaming to those before it."""
+        """Return the renaming that undoes `order`."""
         return {} if order is None else dict(zip(self._group, order, strict=True))
 
 
 def _is_plain(move: Move) -> bool:
-    """A crash in the middle of a step cuts off what goes to the last names."""
+    """Exclude forgeries, and mid-step crashes, whose lost messages depend on the order of names."""
     return not any(
         isinstance(a, Forge) or (isinstance(a, Crash) and a.after is not None) for a in move.actions
     )

@@ -1,4 +1,4 @@
-"""Detection of interchangeable nodes.  Nobody vouches for them, so every reaction is verified."""
+"""Detects interchangeable nodes. No user has vouched for them, so every transition is verified."""
 
 from __future__ import annotations
 
@@ -22,15 +22,16 @@ from playground.search.symmetry.renaming import (
 )
 
 AUTO = "auto"
-"""Instead of a role: the largest group of nodes that behave alike."""
+"""The symmetry option that selects the largest group of nodes that behave alike."""
 
 STRETCH = 200
-"""Reactions that are verified between two looks at the bounds."""
+"""The number of transitions verified between two checks of the bounds."""
 
 
 def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ...]:
-    """The most nodes of which no two are known to differ, but few enough to try all their orders;
-    () if there are not two."""
+    """Return the largest group with no known difference, capped so that all its permutations can be
+    tried; () if it has fewer than two nodes.
+    """
     groups, special = list[list[Pid]](), clients(space) | space.start.corrupt
     for pid in (pid for pid in space.pids if pid not in special):
         for group in groups:
@@ -46,7 +47,7 @@ def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ..
 
 
 def _alike(space: Space, a: Pid, b: Pid) -> bool:
-    """Have they the same role, and the same faults to expect?"""
+    """Return whether two nodes have the same role and are subject to the same faults."""
     start, faults, names = space.start, space.faults, {a: b, b: a}
     if type(start.nodes[a]) is not type(start.nodes[b]):
         return False
@@ -60,14 +61,15 @@ def _alike(space: Space, a: Pid, b: Pid) -> bool:
 
 
 class Detected(Symmetry):
-    """Asks for every reaction again with two neighbours of the group swapped.  These are reactions
-    too, so all orders of the names are tried in the end."""
+    """A symmetry that repeats every transition with two adjacent members swapped. The repeats are
+    transitions too, so all permutations are eventually covered.
+    """
 
     trials = 0
     _verified = 0
 
     def verify(self) -> Iterator[None]:
-        """Raises Unlike."""
+        """Verify all new transitions. Raises Unlike."""
         while questions := self.space.behaviour.asked_since(self._verified):
             for question in questions:
                 for a, b in pairwise(self._group):
@@ -78,12 +80,12 @@ class Detected(Symmetry):
                     yield
 
     def improvise(self, node: int) -> None:
-        """Does nothing: only reactions that are remembered can be verified."""
+        """Keep caching, because only cached transitions can be verified."""
 
     def _commutes(
         self, names: Names, i: int, body: int, action: Action, now: Instant | None
     ) -> bool:
-        """Does the same happen under these names?"""
+        """Return whether a transition commutes with this renaming."""
         behaviour, pids = self.space.behaviour, self.space.pids
         j = pids.index(names.get(pids[i], pids[i]))
 
@@ -94,7 +96,7 @@ class Detected(Symmetry):
         own = behaviour.react(i, body, action, now)
         expected = image(own.body), renamed(own.facts, names), renamed(own.told, names)
         sent = Counter(renamed_envelope(e, names) for e in own.sent)
-        # What a crash cuts off may as well be sent and lost, unless somebody would notice that.
+        # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
         cut_short = behaviour.bodies[i][body].fuse is not None
         lossy = cut_short and not (self.space.missed or self.space.counted)
         try:
@@ -109,8 +111,9 @@ class Detected(Symmetry):
     def _reactions(
         self, i: int, body: int, action: Action, now: Instant | None
     ) -> Iterator[Reaction]:
-        """The reaction; if a crash cuts it short, also those with the other crash points of the
-        search, since messages go out in the order of the names."""
+        """Yield the transition and, if a crash interrupts it, those with the search's other crash
+        points, because messages are sent in the order of the receivers' names.
+        """
         behaviour = self.space.behaviour
         yield behaviour.react(i, body, action, now)
         state = behaviour.bodies[i][body]

@@ -1,4 +1,4 @@
-"""States, messages and actions with the names of nodes exchanged."""
+"""Renames nodes in states, messages and actions."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ Names = dict[Pid, Pid]
 
 
 def renamed_body(body: Body, other: Role, names: Names) -> Body:
-    """The state of one node as that of another, which keeps its constants."""
+    """Return one node's state as the state of `other`, which keeps its own constants."""
     timers = frozenset(renamed(timer, names) for timer in body.timers)
     due = renamed(body.due, names)
     return body._replace(role=_role(body.role, other, names), timers=timers, due=due)
@@ -43,7 +43,7 @@ def renamed_envelope(e: Envelope, names: Names) -> Envelope:
 
 
 def renamed(value: Any, names: Names) -> Any:
-    """The value with other names of nodes in it, at any depth."""
+    """Replace node names throughout a value."""
     match value:
         case str():
             return names.get(value, value)

@@ -1,4 +1,4 @@
-"""What made what happen in a run, and the same run told with each effect beside its cause."""
+"""The causal order of a trace, and a reordering that puts each effect next to its cause."""
 
 from __future__ import annotations
 
@@ -25,8 +25,9 @@ from playground.protocol import Pid
 
 
 def causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
-    """For each action the earlier ones that it needs: the last of the same node, and the one that
-    sent the message that arrives.  What concerns all nodes needs all, and is needed by all."""
+    """Return each action's direct dependencies: the previous action of the same node, and the send
+    of its message. A global action depends on all earlier ones, and all later ones on it.
+    """
     needs: list[set[int]] = []
     last: dict[Pid, int] = {}
     senders: dict[Envelope, deque[int]] = defaultdict(deque)
@@ -52,8 +53,9 @@ def causes(start: World, actions: Sequence[Action]) -> list[set[int]]:
 
 
 def sender_of(action: Action, senders: dict[Envelope, deque[int]]) -> int | None:
-    """Who sent the message that the action is about, and takes away.  A copy takes away one message
-    and makes two, so that it comes before the arrival of either."""
+    """Return the index of the action that sent the message this one consumes. A duplication
+    consumes one message and sends two, so it precedes the delivery of both.
+    """
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e):
             return senders[e].popleft() if senders[e] else None
@@ -61,13 +63,14 @@ def sender_of(action: Action, senders: dict[Envelope, deque[int]]) -> int | None
 
 
 def taken(action: Action, envelope: Envelope) -> int:
-    """How many copies of the envelope the action takes away."""
+    """Return how many copies of the envelope the action consumes."""
     return int(isinstance(action, Deliver | Drop | Duplicate) and action.envelope == envelope)
 
 
 def reordered(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
-    """The same run in an order that is easier to read: whatever has just been sent arrives next, as
-    far as it did not have to wait for something else.  The last action stays the last."""
+    """Reorder a trace for readability: a message is delivered as soon after its send as its
+    dependencies allow. The last action stays last.
+    """
     needs = causes(start, actions)
     final = len(actions) - 1
     place: dict[int, int] = {}
@@ -85,13 +88,13 @@ def reordered(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
 
 
 def _nodes(action: Action, world: World) -> tuple[Pid, ...] | None:
-    """The nodes whose steps it may not overtake; None: all."""
+    """Return the nodes whose steps this action must stay ordered with; None for all."""
     match action:
         case Deliver(e):
             return (e.dst,)
         case Fire(pid) | Ask(pid) | Crash(pid) | Recover(pid) | SetClock(pid):
             return (pid,)
-        case Drop(e):  # what a node that is down sent or gets may be lost on any link
+        case Drop(e):  # a crash of either end can be what permits the loss
             return e.src, e.dst
         case Duplicate(e) | Replay(e) | Forge(e) if world.rules.model.fifo:
             return e.src, e.dst

@@ -1,4 +1,4 @@
-"""Makes a run that breaks a property shorter, until nothing in it can be left out."""
+"""Shrinks a counterexample until no action can be removed."""
 
 from __future__ import annotations
 
@@ -13,10 +13,12 @@ from playground.protocol.model import Assumption
 def shrinking(
     start: World, actions: Sequence[Action], broken: Property
 ) -> Iterator[tuple[Action, ...]]:
-    """Ever shorter runs that break the property: first without large parts of this one, then
-    without small ones.  What an omitted step had caused goes with it, since it can't happen any
-    more.  None leaves an assumption that the whole run does not leave, and no single event of the
-    last one can be left out.  There are none if this one does not break the property."""
+    """Yield ever shorter traces that violate the property, ending with a 1-minimal one.
+
+    Large parts are removed first, then small ones. Actions that depended on a removed one become
+    impossible and are dropped too. No trace violates an assumption that the original respects.
+    Nothing is yielded if the original does not violate the property.
+    """
     allowed = _left(start, actions)
     run = breaking(start, actions, broken, allowed)
     if run is None:
@@ -53,8 +55,9 @@ def breaking(
     broken: Property,
     allowed: Container[Assumption] = (),
 ) -> tuple[Action, ...] | None:
-    """Those of the actions that are possible one after the other, and leave none but the `allowed`
-    assumptions, up to the one that breaks the property; None if none does."""
+    """Replay the actions up to the first violation of the property, and return those taken, or
+    None. Actions that are impossible, or violate an assumption not in `allowed`, are skipped.
+    """
     done: list[Action] = []
     world = start
     if broken.kind == "always" and not broken(world):
@@ -71,7 +74,7 @@ def breaking(
 
 
 def _left(start: World, actions: Iterable[Action]) -> set[Assumption]:
-    """The assumptions that a run leaves."""
+    """Return the assumptions that a trace violates."""
     world, left = start, set[Assumption]()
     for action in actions:
         after = perform(world, action)
@@ -81,7 +84,7 @@ def _left(start: World, actions: Iterable[Action]) -> set[Assumption]:
 
 
 def _after(world: World, action: Action, allowed: Container[Assumption]) -> World | None:
-    """The world after the action; None if it can't be taken, or should not be."""
+    """Return the world after the action, or None if it is impossible or not allowed."""
     if isinstance(action, Deliver) and undeliverable(world, action.envelope) is not None:
         return None
     try:

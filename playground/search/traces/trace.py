@@ -1,4 +1,4 @@
-"""From packed worlds back to runs of the core."""
+"""Reconstructs traces of core actions from packed worlds."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from playground.search.traces.causality import reordered
 def trace_back(
     space: Space, way: Callable[[int], list[Move]], worlds: Iterable[int], raised: Raised
 ) -> None:
-    """Notes the run to it, as `way` is the one to a world: in which it was is found out."""
+    """Find the world in which a handler raised, and store the trace to it in the exception."""
     for world in worlds:
         try:
             for _ in space.moves(world):
@@ -25,13 +25,13 @@ def trace_back(
 
 
 def the_way(space: Space, moves: Sequence[Move], raised: Raised) -> tuple[Action, ...]:
-    """These moves, and then what the handler raised on."""
+    """Return the trace of these moves, followed by the step in which the handler raised."""
     whole = actions_of(space, [*moves, Move(raised.moment, 0)])
     return (*reordered(space.start, whole[:-1]), whole[-1])
 
 
 def path(space: Space, seen: Seen, world: int) -> list[Move]:
-    """The moves from the first world to this one, by what was seen from where."""
+    """Return the moves from the initial world to this one, following the parent links in `seen`."""
     moves: list[Move] = []
     while (before := seen[world]) is not None:
         moves.append(move_to(space, before, world))
@@ -47,13 +47,13 @@ def move_to(space: Space, before: int, after: int) -> Move:
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:
-    """The actions of the core that make these moves."""
+    """Return the core actions that these moves consist of."""
     actions = tuple(action for move in moves for action in move.actions)
     return with_copies(space.start, actions) if space.copies else actions
 
 
 def with_copies(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
-    """What arrives more often than it was sent is copied before it arrives."""
+    """Insert a Duplicate wherever a message is delivered more often than it was sent."""
     done: list[Action] = []
     for action in actions:
         done.append(action)
@@ -64,7 +64,7 @@ def with_copies(start: World, actions: Sequence[Action]) -> tuple[Action, ...]:
 
 
 def _missing(start: World, actions: Sequence[Action]) -> Envelope | None:
-    """The message of the last action, if it is in flight no more by then."""
+    """Return the message that the last action delivers, if it is no longer in flight by then."""
     last = actions[-1]
     if not isinstance(last, Deliver):
         return None
