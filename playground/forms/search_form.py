@@ -19,6 +19,8 @@ from playground.session_search.search_request import (
     spelled,
     usual,
 )
+from playground.text.styled_text import Line, line, prose, visible
+from playground.views.properties import full_title
 
 ANY = "any"
 """The choice that checks every property."""
@@ -53,6 +55,15 @@ def search_form(session: Session, values: Values) -> Form:
         return str(read(session, str(aim)))
 
     return Form("search from here", (kind, what, *limits), spell)
+
+
+def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
+    """Describe the chosen property, since its fixed name may not be the one in the literature."""
+    return [
+        line((f"{visible(full_title(p.name, p.label))}  ", "strong"), *prose(p.doc))
+        for p in session.properties
+        if p.name == values.get("what") and KINDS[values["kind"]] not in ("show", "way")
+    ]
 
 
 def _names(session: Session, kind: str) -> list[str]:

@@ -18,6 +18,7 @@ from playground.protocol import Layers
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, prose, visible
 from playground.values import text
+from playground.views.properties import full_titles
 
 NO_BUG = "none"
 
@@ -80,5 +81,6 @@ def setup_preview(protocol: ProtocolFile, form: Form, values: Values) -> list[Li
     nodes = line(("nodes ", "dim"), visible(", ".join(f"{n} {role}" for role, n in roles.items())))
     about = inspect.getdoc(protocol.module.setup) or ""
     if bug := protocol.bugs.get(setup.get("bug", "")):
-        about = f"{bug.doc} Violates {', '.join(bug.breaks)}."
+        broken = full_titles(map(protocol.property, bug.breaks))
+        about = f"{bug.doc} Violates {', '.join(broken.values())}."
     return [nodes, prose(" ".join(about.split()))]

@@ -117,10 +117,11 @@ def _searches(session: Session) -> Iterator[tuple[str, str]]:
         yield f"show {piece.name}", piece.about
     for p in session.properties:
         if p.kind == "eventually":
-            yield f"reach {p.name}", "find the shortest path to this goal"
-            yield f"search {p.name}", "find a run that makes this goal unreachable"
+            goal = p.label or "this goal"
+            yield f"reach {p.name}", f"find the shortest path to {goal}"
+            yield f"search {p.name}", f"find a run that makes {goal} unreachable"
         else:
-            yield f"search {p.name}", "find a run from here that violates this property"
+            yield f"search {p.name}", f"find a run that violates {p.label or 'this property'}"
 
 
 def _asks(session: Session) -> Iterator[tuple[str, str]]:

@@ -20,7 +20,15 @@ from playground.side_by_side.lane_command import Turn, take_turn
 from playground.side_by_side.partition_status import Seating, seating
 from playground.text.errors import BadInput, unknown
 from playground.text.grammar import WORDS, parse
-from playground.values import text
+from playground.values import Map, text
+from playground.views.properties import full_title
+
+GOAL_PHRASES = {
+    "reached": "is reached",
+    "open": "is not reached yet",
+    "blocked": "is blocked",
+    "livelock": "is stuck in a livelock",
+}
 
 HISTORY = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""
@@ -35,6 +43,7 @@ class LaneSummary:
     broken   the violated properties
     refused  why commands of the last step were refused
     seating  for a register, the availability and consistency that its clients see
+    labels   the label of each property, by name
     """
 
     goals: tuple[tuple[str, str], ...]
@@ -42,12 +51,20 @@ class LaneSummary:
     broken: tuple[str, ...]
     refused: tuple[str, ...]
     seating: Seating
+    labels: Map[str, str] = Map()
+
+    def short_title(self, name: str) -> str:
+        return self.labels.get(name) or name
+
+    def full_title(self, name: str) -> str:
+        return full_title(name, self.labels.get(name, ""))
 
     def __str__(self) -> str:
         told = ", ".join(f"{pid} {what}" for pid, what in self.told)
-        parts = [", ".join(f"{goal} {word}" for goal, word in self.goals), told]
+        parts = [f"{self.full_title(goal)} {GOAL_PHRASES[word]}" for goal, word in self.goals]
+        parts.append(told)
         parts += [f"{pid} waits" for pid in self.seating.waiting]
-        parts += [f"{name} violated" for name in self.broken]
+        parts += [f"{self.full_title(name)} is violated" for name in self.broken]
         parts += [f"refused: {line}" for line in self.refused]
         return "; ".join(p for p in parts if p) or "nothing yet"
 
@@ -320,4 +337,5 @@ def look(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,
         seating=seating(session),
+        labels=Map((p.name, p.label) for p in session.properties),
     )

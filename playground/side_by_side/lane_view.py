@@ -11,6 +11,7 @@ from playground.side_by_side.partition_status import Seat, Seating, phases, seat
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.values import replace
 from playground.views.pictures import drawings, figure, is_cut
+from playground.views.properties import short_titles
 from playground.views.view import SIGNS, NodeView, node_view
 
 TAGS = {"reached": "good", "holds": "good", "open": "warn"}
@@ -66,10 +67,11 @@ def verdicts(session: Session) -> Iterator[Line]:
     """Yield the violated properties, the verdicts of the goals, and how many properties hold."""
     words = session.verdicts()
     goals = {p.name for p in session.properties if p.kind == "eventually"}
+    titles = short_titles(session.properties)
     groups: dict[Word, list[str]] = {"violated": []}
     for name, word in words.items():
         if name in goals or word == "violated":
-            groups.setdefault(word, []).append(name)
+            groups.setdefault(word, []).append(visible(titles[name]))
     for told, names in groups.items():
         tag = TAGS.get(told, "bad")
         if names:

@@ -11,6 +11,7 @@ from playground.side_by_side.compare import SideBySide
 from playground.side_by_side.lane_view import TAGS
 from playground.side_by_side.partition_status import phases
 from playground.text.styled_text import Line, line, pad, visible, width
+from playground.views.properties import short_titles
 from playground.views.view import SIGNS
 
 
@@ -83,7 +84,8 @@ def _telling(session: Session) -> dict[str, Word]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
     goals = {p.name for p in session.properties if p.kind == "eventually"}
     words = session.verdicts().items()
-    return {n: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
+    titles = short_titles(session.properties)
+    return {titles[n]: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
 
 
 def _served(seat: tuple[bool | None, bool | None] | None) -> Line:

@@ -10,6 +10,7 @@ from playground.session.session import Session
 from playground.session.state import State
 from playground.text.styled_text import Line, line, visible
 from playground.views.node_rows import field_rows
+from playground.views.properties import full_titles
 from playground.views.timers import timer_views
 from playground.views.view import say
 
@@ -78,11 +79,11 @@ def changed(session: Session, where: str, there: str = "") -> list[Line]:
     history = session.history
     before = state_at(history, *session.moment(where))
     after = state_at(history, *session.moment(there)) if there else session.state
-    return list(changes(before, after))
+    return [*changes(before, after), *_verdicts(before, after, full_titles(session.properties))]
 
 
 def changes(before: State, after: State) -> Iterator[Line]:
-    """Yield the differences between two states, which may be on different branches."""
+    """Yield the differences in nodes and messages between two states of any branches."""
     for pid in after.world.rules.pids:
         told = list(_of_node(before, after, pid))
         if told:
@@ -99,20 +100,19 @@ def changes(before: State, after: State) -> Iterator[Line]:
         for flight in own[:SHOWN]:
             e = flight.envelope
             yield line(f"  {flight.name} {visible(say(e.message))} ", (f"{e.src}>{e.dst}", "dim"))
-    yield from _verdicts(before, after)
 
 
-def _verdicts(before: State, after: State) -> Iterator[Line]:
+def _verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
     was, now = ({b.property: b for b in state.broken} for state in (before, after))
     for name in [n for n in now if n not in was]:
-        told = f"✗ {name} violated at step {now[name].step}: {visible(now[name].why)}"
+        told = f"✗ {titles[name]} violated at step {now[name].step}: {visible(now[name].why)}"
         yield line((told, "bad"))
     for name in [n for n in was if n not in now]:
-        yield line((f"✓ {name} is not violated here", "good"))
+        yield line((f"✓ {titles[name]} is not violated here", "good"))
     for name in sorted(set(after.goals) - set(before.goals)):
-        yield line((f"✓ {name} reached at step {after.goals[name]}", "good"))
+        yield line((f"✓ {titles[name]} reached at step {after.goals[name]}", "good"))
     for name in sorted(set(before.goals) - set(after.goals)):
-        yield line((f"… {name} has not been reached here", "warn"))
+        yield line((f"… {titles[name]} has not been reached here", "warn"))
 
 
 def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:

@@ -32,6 +32,7 @@ from playground.text.errors import BadInput
 from playground.text.styled_text import Line, length, line, wrap
 from playground.values import Map, Record, replace
 from playground.views.guards import GuardResult
+from playground.views.properties import full_titles
 from playground.views.trace import NESTED, Call, TraceLine, last_condition, listing, source, traced
 from playground.views.view import down_since, happened, refuses, say
 
@@ -133,7 +134,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         if why:
             alarms.append(f"out of order: {why}")
     event = tell(state, deed, result) if result else None
-    effects, news = _outcome(event, result) if event and result else ((), ())
+    effects, news = _outcome(session, event) if event else ((), ())
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
     rule = source(calls[0].code).docstring if calls else ""
@@ -143,7 +144,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     return Preview(title, rule, code, effects, (*alarms, *news), refused, fields)
 
 
-def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tuple[str, ...]]:
+def _outcome(session: Session, event: StepRecord) -> tuple[tuple[str, ...], tuple[str, ...]]:
     effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
     effects += [_sends(f.envelope) for f in event.sent]
     effects += [f"outputs {say(output)}" for _, output in event.told]
@@ -151,7 +152,8 @@ def _outcome(event: StepRecord, result: Transition) -> tuple[tuple[str, ...], tu
     if not effects:
         effects = [NOTHING]
     alarms = [f"outside the model: {what}" for what in event.outside]
-    alarms += [f"would violate {name}: {why}" for name, why in event.broken]
+    titles = full_titles(session.properties)
+    alarms += [f"would violate {titles.get(name, name)}: {why}" for name, why in event.broken]
     return tuple(effects), tuple(alarms)
 
 

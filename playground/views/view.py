@@ -33,6 +33,7 @@ from playground.views.node_rows import (
     status_of,
 )
 from playground.views.partitions import partition_of
+from playground.views.properties import full_title
 from playground.views.timers import TimerView, timer_views
 
 
@@ -335,10 +336,16 @@ class PropertyRow(Record):
     why: str = ""
     bug: bool = False
     left: tuple[str, ...] = ()
+    label: str = ""
 
     @property
     def sign(self) -> str:
         return SIGNS[self.word]
+
+    @property
+    def title(self) -> str:
+        """The label with the fixed name beside it."""
+        return full_title(self.name, self.label)
 
 
 def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
@@ -361,7 +368,8 @@ def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]
     broken = {b.property: b for b in state.broken}
     found = []
     for p in session.properties:
-        row = PropertyRow(p.name, p.ids, p.kind == "eventually", words[p.name], p.doc)
+        goal = p.kind == "eventually"
+        row = PropertyRow(p.name, p.ids, goal, words[p.name], p.doc, label=p.label)
         if (b := broken.get(p.name)) is not None:
             bug, left, _ = blame(state, p, b)
             row = replace(row, step=b.step, why=b.why, bug=bug, left=left)

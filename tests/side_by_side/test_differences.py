@@ -16,7 +16,7 @@ def after(name: str, steps: int) -> list[str]:
 def test_verdicts_that_differ_are_all_that_is_said() -> None:
     abd, causal, *_ = after("cap_tour", 5)
     assert abd == "ABD (CP): w1, r1 wait"
-    assert causal == "Causal store (AP): regular, atomic violated"
+    assert causal == "Causal store (AP): Regular Register, Linearizability violated"
 
 
 def test_outputs_are_compared_while_the_verdicts_are_the_same() -> None:

@@ -87,4 +87,4 @@ async def test_while_the_verdicts_are_alike_the_pictures_show_the_difference() -
         await d.press("L", "space", "space")
         assert d.text().count("to l1") == 2
         await d.press("M")
-        assert "to l1" not in d.text() and "agreement" in d.text()
+        assert "to l1" not in d.text() and "Agreement" in d.text()

@@ -12,6 +12,7 @@ from playground.text.styled_text import plain
 from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START, MenuEntry, books, preview
 from playground.tui.screens.menu_preview import MESSAGES, NODES, glimpse
+from playground.tui.screens.menu_search import search
 
 
 @pytest.fixture(scope="module")
@@ -46,7 +47,7 @@ def test_what_the_menu_proposes_to_type_finds_something(offered: list[MenuEntry]
     proposed = re.search(r"type to filter: (.*?) …", menu)
     assert proposed
     for words in proposed.group(1).split(", "):
-        assert any(book.fits(words) for book in offered), words
+        assert search(offered, words), words
 
 
 @pytest.mark.parametrize("every", [10, pytest.param(1, marks=pytest.mark.slow)])
@@ -79,18 +80,13 @@ def test_a_family_is_read_in_the_order_of_its_lessons(offered: list[MenuEntry]) 
     ]
 
 
-def test_what_is_called_so_comes_first_then_whole_words() -> None:
-    def first(words: str) -> str:
-        return min((b for b in books() if b.fits(words)), key=lambda b: b.distance(words)).title
-
-    assert first("paxos") == "Paxos" and "captured" not in first("cap")
-    assert "sleep" in first("pause") and "forged" in first("forge")
-
-
 def test_each_term_has_a_scenario_that_shows_it() -> None:
     assert all(scenarios.exists(term.scenario) for term in TERMS.values())
 
 
-def test_the_lessons_of_a_protocol_come_before_those_that_only_mention_it() -> None:
-    distance = {book.name: book.distance("paxos") for book in books()}
-    assert distance["consensus/px_duel"] < distance["replication/mp_holes"]
+def test_a_protocols_preview_lists_its_properties_by_label_and_name(
+    offered: list[MenuEntry],
+) -> None:
+    [paxos] = (book for book in offered if book.name == "consensus/paxos")
+    listed = plain(preview(paxos)[-1])
+    assert listed.startswith("Properties. ") and "Termination (decided)" in listed

@@ -324,7 +324,7 @@ async def test_verdicts_that_need_time_come_by_themselves() -> None:
     async with playing() as d:
         while d.play.game.scripted:
             d.play.action_next()
-        await d.until(lambda: "↻ chosen livelock" in d.text())
+        await d.until(lambda: "↻ A value is chosen livelock" in d.text())
 
 
 @on_screen

@@ -49,7 +49,7 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done
-        assert "ONLY CHOSEN is violated since step 6" in d.text()
+        assert "(only_chosen) is violated since step 6" in d.text()
         assert "breaks-only_chosen" in d.session.history.bookmarks
         assert "ask p1 Propose value=A" in d.log()
         await d.press("u")
@@ -66,7 +66,7 @@ async def test_what_was_found_is_walked_in_a_lecture_too() -> None:
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
-        assert "ONLY CHOSEN is violated since step 6" in d.text()
+        assert "(only_chosen) is violated since step 6" in d.text()
         await d.press("pageup")
         assert d.step == 5 and "5 of 6" in d.text()
         await d.press("escape")
@@ -81,7 +81,7 @@ async def test_one_may_stand_after_any_step_of_what_was_found_and_undo_it_all() 
         picks = d.app.screen.query_one(PickList)
         picks.cursor = picks._of.index(len(picks.items) - 1)
         await d.press("enter")
-        assert d.step == 6 and "ONLY CHOSEN is violated" in d.text()
+        assert d.step == 6 and "(only_chosen) is violated" in d.text()
         await d.press("U")
         assert d.step == 0
 

@@ -61,6 +61,11 @@ def test_who_is_down_and_what_is_cut_is_as_the_steps_tell_also_on_a_branch(
         )
 
 
+def test_edits_are_counted() -> None:
+    session = played("consensus/paxos", "ask p1 Propose value=A", "edit m1 n=(9,p1)")
+    assert dict(Survey(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
+
+
 def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> None:
     survey = Survey(session)
     told = [(m.sign, m.what) for m in survey.landmarks()]

@@ -171,9 +171,11 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
     items = []
     for row in sorted(property_rows(session, words), key=lambda row: row.word != "violated"):
         tag = tags.get(row.word, "bad")
-        names = f"{row.name} {' '.join(row.ids)}".strip()
+        ids = "".join(f" {each}" for each in row.ids)
         value = f":goto {row.step}" if row.word == "violated" else ""
-        head = line((f"{row.sign} {row.word:<9}", tag), (names, "strong"))
+        head = line(
+            (f"{row.sign} {row.word:<9}", tag), (visible(row.title), "strong"), (ids, "dim")
+        )
         items.append(Item(head, value))
         if row.word == "violated":
             items.append(Item(line("    ", (visible(row.why), "bad")), value))

@@ -84,7 +84,8 @@ class Searching(Part):
         elif self._offer is not None:
             self._show_offer(self._offer)
         else:
-            self.play.dialogs.form(search_form.search_form)
+            preview = partial(search_form.search_preview, self.play.game.session)
+            self.play.dialogs.form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
         """Search for one of the protocol's showpieces."""

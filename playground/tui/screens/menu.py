@@ -14,25 +14,25 @@ from textual.screen import Screen
 from textual.timer import Timer
 from textual.widgets import Input
 
-from playground.catalog import protocol_index
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip_line, line, pad, visible
 from playground.text.terms import TERMS, explained, term_of
 from playground.tui.keys.actions import MENU, bindings
 from playground.tui.lazy import later
-from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, books, preview
+from playground.tui.screens.menu_entries import YOURS, MenuEntry, books, preview
 from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
 
 if TYPE_CHECKING:
     from playground.tui.dialogs import pages, pick_screen, setup_screen
-    from playground.tui.screens import menu_preview
+    from playground.tui.screens import menu_preview, menu_search
     from playground.tui.session import open_session
 else:
     open_session = later("playground.tui.session.open_session")
     setup_screen = later("playground.tui.dialogs.setup_screen")
     menu_preview = later("playground.tui.screens.menu_preview")
+    menu_search = later("playground.tui.screens.menu_search")
     pages = later("playground.tui.dialogs.pages")
     pick_screen = later("playground.tui.dialogs.pick_screen")
 
@@ -197,14 +197,9 @@ class Menu(Screen[None]):
     def _filter(self) -> None:
         words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
         family = self.query_one(Families).family
-        fitting = [b for b in self._books if b.fits(words) and not (words and b.family == START)]
+        found = menu_search.search(self._books, words) if words else self._books
+        shown = [b for b in found if family in (ALL, b.family or ALL)]
         term = TERMS.get(term_of(words))
-        if not fitting:  # it may still be told of on the page of a protocol
-            told = protocol_index.mentioning(words)
-            fitting = [b for b in self._books if b.kind == "protocol" and b.name in told]
-        shown = [b for b in fitting if family in (ALL, b.family or ALL)]
-        if words:
-            shown.sort(key=lambda b: b.distance(words))
         if term is not None and family == ALL:
             example = [b for b in self._books if b.name == term.scenario][-1:]
             shown = [*example, *(b for b in shown if b not in example)]

@@ -82,36 +82,6 @@ class MenuEntry(Record):
     protocol: str = ""
     more: str = ""
 
-    def fits(self, words: str) -> bool:
-        """Does every word stand somewhere in it?"""
-        name = "" if self.family == EARLIER else self.name  # the path of a journal
-        told = (name, self.title, self.about, self.kind, self.protocol, self.more)
-        text = " ".join(told).lower()
-        return all(word in text for word in words.lower().split())
-
-    def distance(self, words: str) -> int:
-        """How far it is from what was meant: 0 if that is its whole name, 1 that of its protocol, 2
-        if every word is one of its title or name, 3 if it begins one there, 4 if it is a word
-        elsewhere, 5 if it is only a part of one."""
-        if self.family == EARLIER:  # never ahead of the protocol or lesson that it played
-            return 0 if words.lower().startswith("earlier") else 5
-        wanted, whole = _words(words), words.lower().strip()
-        if whole in (self.title.lower(), self.name.rpartition("/")[2]):
-            return 0
-        if whole == self.protocol.rpartition("/")[2]:
-            return 1
-        named = _words(f"{self.title} {self.name.replace('_', ' ')}")
-        told = named | _words(f"{self.about} {self.more}")
-        if wanted <= named:
-            return 2
-        if all(any(each.startswith(word) for each in named) for word in wanted):
-            return 3
-        return 4 if wanted <= told else 5
-
-
-def _words(text: str) -> set[str]:
-    return set(re.findall(r"[^\W_]+", text.lower()))
-
 
 def books() -> list[MenuEntry]:
     """Return all entries: the run to continue, local scenarios, first lessons, each family's
@@ -260,6 +230,7 @@ def preview(book: MenuEntry) -> tuple[Line, ...]:
 
 def _about_protocol(book: MenuEntry) -> list[Line]:
     from playground.catalog.catalog import load
+    from playground.views.properties import full_titles
 
     try:
         protocol = load(book.name)
@@ -267,7 +238,9 @@ def _about_protocol(book: MenuEntry) -> list[Line]:
         return [line(("✗ ", "bad"), visible(str(error)))]
     roles = ", ".join(role.__name__ for role in protocol.roles)
     head = [line((book.name, "strong")), line((roles, "dim")), (), prose(protocol.title)]
-    return head + story.promise(protocol)
+    titles = ", ".join(full_titles(protocol.properties).values())
+    checked = [(), line(("Properties. ", "strong"), visible(titles))] if titles else []
+    return head + story.promise(protocol) + checked
 
 
 def _about_comparison(book: MenuEntry) -> list[Line]:

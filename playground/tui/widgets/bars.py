@@ -309,9 +309,11 @@ class PropertyBar(Bar):
 
     def _broken(self, columns: int) -> list[Line]:
         first = self.violated[0]
-        name = first.name.replace("_", " ").upper()
+        name = visible(first.label or first.name.replace("_", " ")).upper()
         if name.startswith("NO"):  # NO DEADLOCK is violated would read as good news
             name = f'"{name}"'
+        if first.title != first.name:
+            name += f" ({first.name})"
         head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
         others = len(self.violated) - 1
         more = f"and {others} more: o " if others else ""
@@ -333,35 +335,39 @@ class PropertyBar(Bar):
         """Lay out the goals, in full if they fit, and as many safety properties as fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
-        right = self._right(goals, words=True)
-        used = _width(right)
-        if safe and used + len(f"✓ {len(safe)} properties hold") > columns:
-            right = self._right(goals, words=False)
-            used = _width(right)
+        free = columns - (len(f"✓ {len(safe)} properties hold") if safe else 0)
+        for labels, words in ((True, True), (False, True), (False, False)):
+            right = self._right(goals, labels, words)
+            if (used := _width(right)) <= free:
+                break
         left: list[Line] = []
         for index, row in enumerate(safe):
             rest = len(safe) - index - 1
-            size = width(row.name) + 4
+            size = width(_title(row, labels)) + 4
             reserve = len(f"✓ {rest} more hold  ") if rest else 0
             if used + size + reserve > columns:
                 more = f"{rest + 1} more hold" if left else f"{rest + 1} properties hold"
                 left.append((("✓ ", "good"), (more, "")))
                 break
             used += size
-            left.append((("✓ ", "good"), (row.name, "")))
+            left.append((("✓ ", "good"), (_title(row, labels), "")))
         return [*left, *right]
 
-    def _right(self, goals: Iterable[PropertyRow], words: bool) -> list[Line]:
+    def _right(self, goals: Iterable[PropertyRow], labels: bool, words: bool) -> list[Line]:
         """Return the goals, with or without their verdict `words`, and the valence."""
         tags = {"reached": "good", "livelock": "bad", "blocked": "bad", "open": "warn"}
         right: list[Line] = []
         for row in goals:
-            tag = tags.get(row.word, "")
-            named = [(f"{row.name} ", ""), (row.word, tag)] if words else [(row.name, "")]
+            tag, title = tags.get(row.word, ""), _title(row, labels)
+            named = [(f"{title} ", ""), (row.word, tag)] if words else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:
             right.append(((visible(self._valence), "strong"),))
         return right
+
+
+def _title(row: PropertyRow, label: bool) -> str:
+    return visible(row.label if label and row.label else row.name)
 
 
 def _width(verdicts: Iterable[Line]) -> int:

@@ -1,0 +1,68 @@
+"""The menu's search finds the terms of the field, in any common spelling."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.tui.screens.menu_entries import MenuEntry, books
+from playground.tui.screens.menu_search import search
+
+
+@pytest.fixture(scope="module")
+def entries() -> list[MenuEntry]:
+    return books()
+
+
+def found(entries: list[MenuEntry], query: str) -> list[str]:
+    return [entry.name.rpartition("/")[2] for entry in search(entries, query)]
+
+
+def lesson(title: str, about: str = "") -> MenuEntry:
+    return MenuEntry("scenario", "family/x", "family", title, about)
+
+
+@pytest.mark.parametrize(
+    ("query", "title"),
+    [
+        ("equivocation", "An equivocating primary"),
+        ("equivocating", "Equivocation"),
+        ("split brain", "Split-brain"),
+        ("split-brain", "A split brain"),
+        ("hinted handoff", "Hinted hand-off"),
+        ("hand off", "Handoff"),
+        ("view changes", "Changing the view"),
+        ("linearizability", "Not linearizable"),
+        ("committed", "A commit"),
+        ("commit", "Committing"),
+        ("replies", "A lost reply"),
+        ("partitions", "A partitioned leader"),
+        ("consistent", "Consistency"),
+    ],
+)
+def test_hyphens_and_word_endings_are_ignored(query: str, title: str) -> None:
+    assert search([lesson(title)], query)
+
+
+@pytest.mark.parametrize("query", ["leases", "least elect", "(", "*", "\\"])
+def test_other_words_and_bare_symbols_do_not_match(query: str) -> None:
+    assert not search([lesson("At least one vote")], query)
+
+
+def test_titles_come_before_summaries_and_whole_words_before_parts() -> None:
+    ordered = [lesson("CAP"), lesson("CAP again"), lesson("Captured"), lesson("x", "The CAP")]
+    ordered.append(lesson("x", "An escape"))
+    assert search(ordered[::-1], "cap") == ordered
+
+
+def test_a_protocol_and_its_lessons_come_before_entries_that_mention_it(
+    entries: list[MenuEntry],
+) -> None:
+    names = found(entries, "paxos")
+    assert names[0] == "paxos" and names.index("px_duel") < names.index("mp_holes")
+
+
+def test_a_label_from_the_vocabulary_finds_the_protocols_that_use_it(
+    entries: list[MenuEntry],
+) -> None:
+    assert "ricart_agrawala" in found(entries, "starvation freedom")
+    assert "paxos" not in found(entries, "starvation freedom")

@@ -1,0 +1,55 @@
+"""A property is shown by its label, and its fixed name stays discoverable."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.forms.search_form import search_form, search_preview
+from playground.text.styled_text import plain
+from playground.tui.dialogs.pages import verdict_page
+from playground.tui.widgets.bars import PropertyBar
+from playground.values import replace
+from playground.views.properties import full_title
+from playground.views.view import PropertyRow
+from tests.helpers import played
+
+COMPLETE = PropertyRow("has_all", (), False, "holds", "", label="Leader Completeness")
+GOAL = PropertyRow("done", (), True, "open", "", label="Obstruction-free Termination")
+
+
+def bar(columns: int, *rows: PropertyRow) -> str:
+    widget = PropertyBar()
+    widget._rows = rows
+    return " ".join(" ".join(map(plain, widget.draw(columns))).split())
+
+
+@pytest.mark.parametrize(
+    ("name", "label", "title"),
+    [
+        ("has_all", "Leader Completeness", "Leader Completeness (has_all)"),
+        ("mutual_exclusion", "Mutual Exclusion", "mutual_exclusion"),
+        ("right", "", "right"),
+    ],
+)
+def test_a_label_is_shown_unless_it_repeats_the_name(name: str, label: str, title: str) -> None:
+    assert full_title(name, label) == title
+
+
+def test_the_verdict_bar_shows_labels_if_they_fit_and_names_otherwise() -> None:
+    assert bar(80, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination open"
+    assert bar(50, COMPLETE, GOAL) == "✓ has_all … done open"
+
+
+def test_a_violation_gives_the_label_and_the_name() -> None:
+    violated = replace(COMPLETE, word="violated", step=3, why="p1 lacks slot 1")
+    assert "LEADER COMPLETENESS (has_all) is violated since step 3" in bar(80, violated)
+
+
+def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:
+    session = played("consensus/paxos")
+    page = [plain(item.text) for item in verdict_page(session, session.verdicts())]
+    assert any("Termination (decided)" in row for row in page)
+    form = search_form(session, {"kind": "a path to a goal", "what": "decided"})
+    [note] = search_preview(session, form, form.values())
+    assert plain(note).startswith("Termination (decided)  ")
+    assert form.spell(form.values()) == "reach decided"
