@@ -1,9 +1,9 @@
-"""Consensus from leader election: an elected leader decides for all processes.
+"""Consensus by a leader: a reduction of consensus to leader election.
 
 Promise  No two processes decide differently, and only a proposed value is decided. All processes
          decide if a leader is elected and stays up.
 How      Elect a leader and send it your proposal. The leader decides the first value it has.
-Beside   The reduction also works in the other direction: see *Leader by consensus*.
+Beside   The reduction also works in the other direction: see *leader_by_consensus*.
 Leader   The leader is a single point of failure. If it crashes while broadcasting its decision,
          some processes decide and the rest block forever, because a second leader might decide
          differently. Paxos can replace its leader: a value is decided only after a majority has

@@ -214,7 +214,7 @@ answered = services.answered
 operations_over_time = services.operations_over_time
 
 
-@always()
+@always(label="Wait-freedom")
 def wait_free(system: System) -> Verdict:
     """An operation is decided within n+1 slots of its announcement, even if its process stops."""
     bound = len(system.all(Process)) + 1
