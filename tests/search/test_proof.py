@@ -83,7 +83,7 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
         for p in never:
             attempt = Prover((p,))
             attempt.take_turn(space, 0, lambda: False)
-            assert attempt.obstacle.startswith("never may break")
+            assert attempt.obstacle.startswith("never may be violated")
 
 
 @pytest.mark.usefixtures("at_once")

@@ -64,7 +64,7 @@ def test_a_role_that_there_is_not_twice_is_refused() -> None:
 
 
 def test_links_that_keep_their_order_are_refused() -> None:
-    with pytest.raises(SearchError, match="keep no order"):
+    with pytest.raises(SearchError, match="does not support FIFO links"):
         run(paxos(fifo=True), [agreement], symmetry="Acceptor")
 
 

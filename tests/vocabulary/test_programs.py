@@ -96,7 +96,7 @@ def test_the_workload_of_a_search_is_the_programs() -> None:
 
 def test_other_clients_may_be_interchanged() -> None:
     world = begun(WRITE_READ)
-    with pytest.raises(SearchError, match="c1 is asked something"):
+    with pytest.raises(SearchError, match="c1 receives an input"):
         run(world, symmetry="client")
 
 
