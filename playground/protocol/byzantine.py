@@ -44,6 +44,8 @@ class Command(Input):
 
 @answers(Command, anywhere=True, final=True)
 class Decided(Decision):
+    """The order that a general has decided to follow."""
+
     value: Value
 
 

@@ -72,11 +72,15 @@ class Lock(Input):
 
 
 class Voted(Output):
+    """A resource manager's vote on the transaction."""
+
     vote: Ballot
 
 
 @answers(Begin, anywhere=True, final=True)
 class Decided(Decision):
+    """The outcome of the transaction at this node."""
+
     outcome: Outcome
 
 

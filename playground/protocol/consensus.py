@@ -31,11 +31,15 @@ Value = str
 
 
 class Propose(Input):
+    """Propose a value."""
+
     value: Value
 
 
 @answers(Propose, anywhere=True, final=True)
 class Decided(Decision):
+    """The value that a process has decided."""
+
     value: Value
 
 

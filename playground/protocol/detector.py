@@ -239,6 +239,8 @@ Claim = Literal[
     "eventually weakly accurate",
     "Omega",
 ]
+"""A property that the outputs of a failure detector may satisfy."""
+
 
 CLASSES: dict[str, frozenset[Claim]] = {
     "perfect": frozenset({"complete", "accurate"}),
@@ -276,6 +278,7 @@ def satisfied(run: Iterable[Scene]) -> frozenset[Claim]:
 
 
 def heard(run: Iterable[Scene]) -> Opinions:
+    """Return the suspicions and leaders that result from a run."""
     opinions = Opinions()
     for scene in run:
         opinions.hear(scene)

@@ -23,6 +23,8 @@ class Elect(Input):
 
 @answers(Elect, anywhere=True)
 class Elected(Decision):
+    """The process has learned the new leader."""
+
     leader: Pid
 
 

@@ -34,12 +34,12 @@ class Leave(Input):
 
 @answers(Enter)
 class Entered(Decision):
-    pass
+    """The process has entered the critical section."""
 
 
 @answers(Leave)
 class Left(Decision):
-    pass
+    """The process has left the critical section."""
 
 
 class Competitor(Role):

@@ -207,4 +207,5 @@ def command_label(command: Command) -> str:
 
 
 def said(command: Command) -> str:
+    """Format a command, with "no-op" for None."""
     return "no-op" if command is None else str(command)

@@ -28,7 +28,11 @@ Assumption = Literal[
 """An assumption that an action can violate, named as in a scenario's `outside = ["auth"]`."""
 
 LINKS: tuple[Link, ...] = Link.__args__  # type: ignore[attr-defined]
+"""All values of `Link`."""
+
 AUTHS: tuple[Auth, ...] = Auth.__args__  # type: ignore[attr-defined]
+"""All values of `Auth`, from weakest to strongest."""
+
 
 TRUST: frozenset[Assumption] = frozenset({"auth", "stable memory", "byzantine bound", "operator"})
 """The assumptions that an asynchronous crash-tolerant protocol needs for safety. None concerns
@@ -46,6 +50,8 @@ absence of messages.
 """
 
 EVERYTHING: frozenset[Assumption] = frozenset(Assumption.__args__)  # type: ignore[attr-defined]
+"""All assumptions, which is what a goal needs by default."""
+
 
 CARRIED: dict[Link, Assumption] = {
     "lossy": "reliable links",

@@ -8,6 +8,7 @@ from playground.protocol.events import Input, Pid
 from playground.protocol.roles import Role
 
 Nodes = Sequence[Role]
+"""The nodes that setup() returns."""
 
 
 class Layers(Mapping[Pid, Role]):

@@ -56,6 +56,8 @@ class Clash(str):
 
 
 Verdict = bool | Clash
+"""The result of a property's check: True, False, or a Clash that explains the violation."""
+
 Check = Callable[[System], Verdict]
 Kind = Literal["always", "between", "eventually"]
 Excuse = Literal["crash", "permanent crash", "loss", "suspicion", "traitor"]

@@ -90,16 +90,20 @@ def _mark(kind: type, name: str, value: Any) -> None:
 
 
 def reply_rule(output: Output | type[Event]) -> ReplyRule | None:
+    """Return the arguments of an output's `@answers`, if it has one."""
     return getattr(output, "__reply_rule__", None)
 
 
 def payload_field(request: Input) -> str:
+    """Return the field that an input's `@carries` names, or "" if it has none."""
     return getattr(request, "__payload__", "")
 
 
 def expects_reply(request: Input) -> bool:
+    """Return whether an input is declared without `@no_reply`."""
     return not hasattr(request, "__no_reply__")
 
 
 def is_one_at_a_time(request: Input | type[Input]) -> bool:
+    """Return whether an input is declared with `@one_at_a_time`."""
     return hasattr(request, "__one_at_a_time__")

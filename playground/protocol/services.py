@@ -61,10 +61,12 @@ class Executed(Output):
 
 
 def call_label(f: str, value: Value) -> str:
+    """Format an operation and its argument, as in "add 1"."""
     return f if value is None else f"{f} {describe(value)}"
 
 
 def result_label(result: Value) -> str:
+    """Format a result, with "ok" for None."""
     return "ok" if result is None else describe(result)
 
 
@@ -175,6 +177,7 @@ OBJECTS: Mapping[Kind, Sequential[Any]] = {
     "bank": Bank(),
     "log": Log(),
 }
+"""The sequential specification of each kind of object."""
 
 
 def applied(kind: Kind, state: Any, f: str, value: Value) -> tuple[Any, Value]:

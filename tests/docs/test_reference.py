@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import ast
+import pkgutil
 import re
 from inspect import ismodule
 from pathlib import Path
 
 import pytest
 
+from docs.generate import vocabulary
 from docs.generate.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
@@ -25,6 +28,26 @@ from tests.helpers import ROOT, session
 def test_a_page_that_the_program_writes_is_up_to_date(name: str) -> None:
     kept = (HERE / name).read_text(encoding="utf-8").splitlines()
     assert kept == PAGES[name]().splitlines(), "run make docs"
+
+
+def test_the_vocabulary_page_is_up_to_date() -> None:
+    kept = vocabulary.PAGE.read_text(encoding="utf-8").splitlines()
+    assert kept == vocabulary.vocabulary().splitlines(), "run make docs"
+
+
+def test_the_vocabulary_page_lists_every_name_that_an_included_protocol_imports() -> None:
+    modules = [module for group in vocabulary.GROUPS.values() for module in group]
+    listed = {(module, name) for module in modules for name in vocabulary.names(module)}
+    listed |= {("playground.protocol", m.name) for m in pkgutil.iter_modules(protocol.__path__)}
+    imported = {
+        (node.module, alias.name)
+        for file in (ROOT / "protocols").rglob("*.py")
+        for node in ast.parse(file.read_text(encoding="utf-8")).body
+        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("playground.")
+        for alias in node.names
+    }
+    basics = vocabulary.names("playground.protocol")
+    assert {(module, name) for module, name in imported - listed if name not in basics} == set()
 
 
 def test_the_catalog_lists_everything_once_wherever_it_is_written(
