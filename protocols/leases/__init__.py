@@ -1,4 +1,4 @@
-"""Leases: rights that end by themselves.
+"""Leases: locks that expire.
 
-A lease_service grants them, and fencing keeps those out whose right is over.
+lease_service grants leases, and fencing rejects the requests of clients whose lease has expired.
 """

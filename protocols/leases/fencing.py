@@ -1,29 +1,31 @@
-"""Fencing: a client that has lost its lease without knowing it can't harm what the lease protects.
+"""Fencing: storage rejects clients that have lost their lease without noticing.
 
-Promise  The storage serves its clients in the order of the grants: once it has heard from a newer
-         epoch, no write of an older one can change it any more.  So nobody overwrites what a later
-         owner has written or read, however long it slept, and however long its writes were on the
-         way.  To the clients, the storage is an atomic register.
-Model    Links lose, delay, reorder and duplicate; nodes crash, and may pause for any time.  Clocks
-         drift as in the lease service, but nothing here depends on them.
-Why      A client looks at its lease, and then it writes.  In between there is a gap, in the node or
-         on the wire, and no lease is long enough to cover it: the lease may be over by then, and
-         another client at work.  Only the storage can tell, as it sees who else has been there.
-         But it can't tell before the new owner has been there: until then a late write of the old
-         one still counts.  So a read, too, shows the epoch, and s notes it before it answers: what
-         an owner has read stays as it is until that owner, or a later one, writes.
-Roles    g grants, c1, c2, .. write and read, s stores.  `Store` and `Read` get the lease if
-         necessary, look at it, and go to s; `Act` ends the gap in between.  With policy "token"
-         whatever a client asks of s carries the epoch of its grant, and s refuses what is below
-         the highest that it has seen.  A client that is refused gets a new lease, and goes on.
-         With "kill", g has s cut off the last holder before it grants the lease to another client.
-         One that is cut off is dead for good, and finds out when it comes to s.
-Cost     4 messages, 4 delays, 2 disk writes in a row for a first write or read; 2 messages, 2
-         delays and 1 disk write for another one under the same lease.  A kill costs 2 messages
-         more.
+Promise  The storage serves its clients in the order of their grants: once it has seen an epoch, it
+         rejects writes of earlier epochs.  So no client overwrites what a later owner has written
+         or read, however long it was paused or its writes were delayed.  To the clients, the
+         storage is an atomic register.
+Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash, and may pause for
+         any length of time.  Clocks drift as in the lease service, but safety does not depend on
+         them.
+Why      A client checks its lease and then writes.  A process pause or a network delay can separate
+         the two, and no lease is long enough to cover it: by then the lease may have expired and
+         been granted to another client.  Only the storage can detect this, because it sees the
+         requests of both.  Until the new owner contacts it, however, it still accepts late writes
+         from the old one.  So reads also carry the epoch, and s persists it before it replies.  The
+         value that an owner has read then stays unchanged until that owner or a later one writes.
+Roles    g is the grantor, c1, c2, .. are clients, and s is the storage.  `Store` and `Read` acquire
+         the lease if necessary and check it; the request to s is sent when `Act` fires.  With
+         policy "token", every request carries the epoch of its grant as a fencing token, and s
+         rejects any token below the highest that it has seen.  A rejected client acquires a new
+         lease and retries.  With "kill", g makes s block the previous holder before it grants the
+         lease to another client.  The block is permanent, and the client learns of it when it next
+         contacts s.
+Cost     The first write or read takes 4 messages, 4 delays and 2 sequential disk writes.  Each
+         further one under the same lease takes 2 messages, 2 delays and 1 disk write.  A kill costs
+         2 more messages.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Gray and
-         Cheriton, "Leases" (1989); Burrows, "The Chubby Lock Service" (2006), for the epochs: its
-         sequencers contain such a number, the lock generation.
+         Cheriton, "Leases" (1989); Burrows, "The Chubby Lock Service" (2006), whose sequencers
+         contain such an epoch, the lock generation number.
 """
 
 from collections.abc import Iterator
@@ -49,8 +51,8 @@ from playground.protocol.pictures import (
 from playground.protocol.registers import Read, Returned, Value
 from playground.protocol.replies import answers
 
-Epoch = Annotated[int, ranked]  # numbers the grants: the token that fences
-Nonce = tuple[int, Annotated[int, ranked]]  # numbers the messages of a client, over all its lives
+Epoch = Annotated[int, ranked]  # the grant's sequence number, used as the fencing token
+Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes
 
 
 # fmt: off
@@ -71,7 +73,7 @@ class Retry(Timer):                             pass
 
 
 class Store(registers.Write):
-    """Write this, as the owner of the lease."""
+    """Write this value under the lease."""
 
 
 class Stored(registers.Written):
@@ -79,18 +81,18 @@ class Stored(registers.Written):
 
 
 class Loaded(Returned):
-    """What the owner of this epoch has read."""
+    """The value that the owner read in this epoch."""
 
     epoch: Epoch
 
 
 @answers(Store, Read, refusal=True)
 class Fenced(Output):
-    """It no longer owns the lease, and finds out only now."""
+    """The client has just learned that it no longer holds the lease."""
 
 
 class Client(Role):
-    """Writes and reads as it is asked to, while it owns the lease."""
+    """A client that writes and reads while it holds the lease."""
 
     grantor: Pid
     storage: Pid
@@ -100,16 +102,16 @@ class Client(Role):
     incarnation: int = stable(0)
     dead: bool = stable(False)
     count: Annotated[int, ranked] = 0
-    todo: Value | None = None  # what it has to write
+    todo: Value | None = None  # the value of the pending write
     reading: bool = False
-    task: Nonce | None = None  # numbers what it has to do, from the first attempt on
+    task: Nonce | None = None  # identifies the pending operation across retries
     asked: Nonce | None = None
     t0: Moment | None = None
     epoch: Epoch = 0
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """It no longer owns anything, and has forgotten what it had to do."""
+        """Start a new incarnation, with no lease and no pending operation."""
         self.incarnation += 1
 
     def nonce(self) -> Nonce:
@@ -125,13 +127,13 @@ class Client(Role):
         self.begin(None)
 
     def begin(self, value: Value | None) -> None:
-        """There is something to do, in place of what was begun; but a dead client does nothing."""
+        """Start an operation, replacing any pending one.  A killed client does nothing."""
         if not self.dead:
             self.todo, self.reading, self.task = value, value is None, None
             self.look()
 
     def write(self) -> None:
-        """The name of `act` in version 0.1, which subclasses may call."""
+        """Call `act`.  This was its name in version 0.1, and subclasses may still use it."""
         self.act()
 
     def busy(self) -> bool:
@@ -139,7 +141,7 @@ class Client(Role):
 
     @upon(Retry)
     def look(self) -> None:
-        """Look at the lease: as long as it lasts, go ahead; otherwise ask for it."""
+        """Check the lease.  If it is valid, schedule the operation; otherwise request the lease."""
         if not self.busy():
             return
         if self.expiry is not None and self.local_time() < self.expiry:
@@ -151,7 +153,7 @@ class Client(Role):
 
     @upon(LeaseGrant)
     def own(self, src: Pid, nonce: Nonce, epoch: Epoch) -> None:
-        """The lease is yours, counted from when you asked."""
+        """Acquire the lease, measuring its term from when it was requested."""
         if nonce != self.asked or self.t0 is None:
             return
         self.expiry = self.t0 + self.term * (1 - self.rho) / (1 + self.rho)
@@ -160,8 +162,9 @@ class Client(Role):
 
     @upon(Act)
     def act(self) -> None:
-        """Write or read, some time after looking at the lease; who knows how long that was.  If it
-        is not the first attempt, the number tells the storage so."""
+        """Send the write or read, an unknown time after the lease was checked.  A retry reuses the
+        nonce, so that the storage can detect duplicates.
+        """
         if not self.busy():
             return
         self.task = self.task or self.nonce()
@@ -172,14 +175,14 @@ class Client(Role):
 
     @upon(Written)
     def finish(self, src: Pid, nonce: Nonce) -> None:
-        """If this is the answer to what you are writing, the value is on the storage's disk."""
+        """Complete the pending write if this reply acknowledges it."""
         if self.todo is not None and nonce == self.task:
             self.output(Stored(self.todo))
             self.rest()
 
     @upon(Fetched)
     def take(self, src: Pid, epoch: Epoch, nonce: Nonce, value: Value | None) -> None:
-        """What you have read; but what was read under an older lease may have changed since."""
+        """Complete the pending read.  Ignore a reply from an older epoch, which may be stale."""
         if self.reading and (epoch, nonce) == (self.epoch, self.task):
             self.output(Loaded(value, epoch))
             self.rest()
@@ -190,14 +193,14 @@ class Client(Role):
 
     @upon(Refused)
     def step_back(self, src: Pid, epoch: Epoch) -> None:
-        """Another client has written since: start again, as one that owns nothing."""
+        """Give up the lease, because the storage has seen a later epoch."""
         if epoch > self.epoch:
             self.expiry = None
             self.output(Fenced())
 
     @upon(Dead)
     def die(self, src: Pid) -> None:
-        """You have been taken for dead, and the others went on without you: so stop for good."""
+        """Stop permanently, because the other nodes have declared this client dead."""
         if not self.dead:
             self.dead, self.asked, self.expiry = True, None, None
             self.rest()
@@ -214,7 +217,7 @@ class Client(Role):
 
 
 class Grantor(Role):
-    """Lends the lease to one client at a time."""
+    """The server that grants the lease to one client at a time."""
 
     term: Instant
     storage: Pid
@@ -224,13 +227,12 @@ class Grantor(Role):
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """It has forgotten when the lease ends: wait as long as any lease can last."""
+        """Wait for a full term, since the expiry of the current lease is forgotten."""
         self.expiry = self.local_time() + self.term
 
     @upon(LeaseReq)
     def grant(self, src: Pid, nonce: Nonce) -> None:
-        """A new grant, with a new epoch; but not while another client may believe that it owns the
-        lease."""
+        """Grant the lease in a new epoch, unless another client's lease may still be valid."""
         if src == self.holder and self.granted is not None and nonce <= self.granted:
             return
         lent = self.expiry is not None and self.local_time() < self.expiry
@@ -253,21 +255,20 @@ class Grantor(Role):
 
 
 class Killer(Grantor):
-    """Has the last holder cut off before it lends the lease to another client."""
+    """A grantor that has the previous holder blocked before it grants the lease to another."""
 
     killed: frozenset[Pid] = stable(frozenset())
 
     @upon(LeaseReq)
     def grant(self, src: Pid, nonce: Nonce) -> None:
-        """The dead get nothing."""
+        """Reject a killed client; otherwise handle the request as usual."""
         if src in self.killed:
             self.send(Dead(), to=src)
         else:
             super().grant(src, nonce)
 
     def lend(self, src: Pid, nonce: Nonce) -> None:
-        """First make sure that the last holder can do no harm; until then this client has to
-        wait."""
+        """Deny the request until the storage has blocked the previous holder."""
         if self.holder in (None, src) or self.holder in self.killed:
             super().lend(src, nonce)
         elif self.holder is not None:
@@ -276,7 +277,7 @@ class Killer(Grantor):
 
     @upon(Killed)
     def bury(self, src: Pid, who: Pid) -> None:
-        """That client can't write any more, so it does not matter what it believes."""
+        """Record that the storage has blocked this client, so its old lease is harmless."""
         self.killed |= {who}
 
     def __pane__(self) -> Pane:
@@ -284,17 +285,17 @@ class Killer(Grantor):
 
 
 class Storage(Role):
-    """Keeps the value, and does not trust its clients to know what they own."""
+    """A storage server that checks fencing tokens instead of trusting its clients' leases."""
 
-    epoch: Epoch = stable(0)  # the highest that it has served
-    writer: Pid | None = stable(None)  # whose epoch that is
+    epoch: Epoch = stable(0)  # the highest epoch served
+    writer: Pid | None = stable(None)  # the client of that epoch
     value: Value = stable("")
     empty: bool = stable(True)  # nothing has been written
-    last: Map[Pid, Nonce] = stable(Map())  # the last that it did for each
+    last: Map[Pid, Nonce] = stable(Map())  # the last request served for each client
 
     @upon(Write)
     def accept(self, src: Pid, epoch: Epoch, nonce: Nonce, value: Value) -> None:
-        """Write it to disk, unless it is a copy of an old write, or fenced off."""
+        """Persist the value, unless the write is fenced off or is a duplicate."""
         if not self.fences(src, epoch):
             if nonce > self.last.get(src, (0, 0)):
                 self.epoch, self.writer, self.value, self.empty = epoch, src, value, False
@@ -303,8 +304,7 @@ class Storage(Role):
 
     @upon(Fetch)
     def show(self, src: Pid, epoch: Epoch, nonce: Nonce) -> None:
-        """Note the epoch before you answer, so that no older owner can change the value any
-        more."""
+        """Persist the epoch before replying, so that no earlier owner can change the value."""
         if not self.fences(src, epoch):
             self.note(src, epoch, nonce)
             self.send(Fetched(epoch, nonce, None if self.empty else self.value), to=src)
@@ -315,7 +315,7 @@ class Storage(Role):
         self.last |= {src: max(nonce, self.last.get(src, nonce))}
 
     def fences(self, src: Pid, epoch: Epoch) -> bool:
-        """Refuse a write of an older epoch than the last one."""
+        """Return whether the epoch is stale, and if so send a refusal."""
         if epoch < self.epoch:
             self.send(Refused(self.epoch), to=src)
         return epoch < self.epoch
@@ -325,18 +325,18 @@ class Storage(Role):
 
 
 class Gate(Storage):
-    """Keeps out the dead; the others may write."""
+    """A storage server that blocks killed clients and serves all others."""
 
     killed: frozenset[Pid] = stable(frozenset())
 
     @upon(Kill)
     def cut_off(self, src: Pid, who: Pid) -> None:
-        """From now on nothing from it gets through, not even what is already on its way."""
+        """Block all further requests from this client, including those already in flight."""
         self.killed |= {who}
         self.send(Killed(who), to=src)
 
     def fences(self, src: Pid, epoch: Epoch) -> bool:
-        """Refuse whatever comes from a client that was cut off."""
+        """Return whether the client is blocked, and if so notify it."""
         if src in self.killed:
             self.send(Dead(), to=src)
         return src in self.killed
@@ -363,7 +363,7 @@ def setup(
 ) -> Nodes:
     """The grantor g, the clients c1.., and the storage s."""
     if clients < 1 or min(term, retry) <= 0 or not 0 <= rho < 1:
-        raise ValueError("a lease needs a client, a term, and clocks that go on")
+        raise ValueError("clients must be at least 1, term and retry positive, and 0 <= rho < 1")
     c = [Client(pid, "g", "s", term, rho, retry) for pid in pids("c", clients)]
     if policy == "kill":
         return [Killer("g", term, "s"), *c, Gate("s")]
@@ -371,7 +371,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Anything may happen to messages; clocks drift no more than the clients allow for."""
+    """Messages may be lost, duplicated and reordered.  Clock drift is bounded by `rho`."""
     rho = next(node.rho for node in nodes if isinstance(node, Client))
     links: tuple[Link, ...] = ("lossy", "duplicating", "reordering")
     return Model(timing="timed", links=links, crashes=len(nodes), drift=rho)
@@ -384,8 +384,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that g grants what was asked first, in the first epoch; and a write
-    in it."""
+    """A grant of epoch 1 in g's name for each client's first request, and a write in that epoch."""
     found: list[tuple[Pid, Pid, Message]] = []
     for client in nodes:
         if isinstance(client, Client):
@@ -400,57 +399,59 @@ loads = outputs(Loaded)
 atomic = registers.atomic.known_as("FN.S4")
 
 
-@between("FN.S1", needs=TRUST)
+@between("FN.S1", needs=TRUST, label="Monotonic fencing tokens")
 def epochs_in_order(before: System, after: System) -> Verdict:
-    """The epochs that the storage serves never go down."""
+    """The epochs that the storage serves never decrease."""
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch < old.epoch:
             return Clash(f"{new.value} of epoch {new.epoch} replaces {old.value} of {old.epoch}")
     return True
 
 
-@between("FN.S2", needs=TRUST)
+@between("FN.S2", needs=TRUST, label="One client per token")
 def one_writer(before: System, after: System) -> Verdict:
-    """All that the storage serves in one epoch comes from the same client."""
+    """All requests that the storage serves in one epoch come from the same client."""
     for old, new in zip(before.all(Storage), after.all(Storage), strict=True):
         if new.epoch == old.epoch and new.writer != old.writer:
             return Clash(f"{old.writer} and {new.writer} both write in epoch {new.epoch}")
     return True
 
 
-@always("FN.S3", sees=[loads])
+@always("FN.S3", sees=[loads], label="Reads are fenced")
 def read_is_fenced(system: System) -> Verdict:
-    """When an owner has read, the storage knows its epoch: no older owner can change what it has
-    read."""
+    """Once an owner has read, the storage has recorded its epoch, so no earlier owner can change
+    the value.
+    """
     for storage in system.all(Storage):
         for pid, loaded in sorted(system.seen(loads), key=repr):
             if storage.epoch < loaded.epoch:
-                return Clash(f"{pid} has read in epoch {loaded.epoch}, {storage.pid} knows of none")
+                unrecorded = f"which {storage.pid} has not recorded"
+                return Clash(f"{pid} has read in epoch {loaded.epoch}, {unrecorded}")
     return True
 
 
-@eventually("FN.L1", lasting=False)
+@eventually("FN.L1", lasting=False, label="Termination")
 def stored(system: System) -> Verdict:
-    """Nobody who is up has anything left to write or to read."""
+    """No running client has a pending write or read."""
     return not any(client.busy() for client in system.up(Client))
 
 
 def overtaken(system: System) -> Verdict:
-    """Somebody has written in a later epoch than that of a client which still believes that it owns
-    the lease."""
+    """Return whether a client with a pending write is unaware of a later epoch at the storage."""
     clients = [c for c in system.all(Client) if c.epoch and c.todo is not None and c.asked is None]
     return any(c.epoch < storage.epoch for storage in system.all(Storage) for c in clients)
 
 
 @showpiece(("c1", Store("A")), ("c2", Store("B")), sees=[refusals], via=overtaken)
 def fenced(system: System) -> Verdict:
-    """A write comes too late: another client has got the lease and written in the meantime, so the
-    storage refuses it."""
+    """The storage rejects a late write, because another client has since acquired the lease and
+    written.
+    """
     return bool(system.seen(refusals))
 
 
 def deed(node: Role, event: Event | None) -> tuple[Epoch, str] | None:
-    """The lease that a client believes it has, or what the storage did with a request."""
+    """Return a client's view of its lease, or how the storage handled a request."""
     if isinstance(node, Client):
         if node.expiry is None or node.asked or isinstance(event, Crashed):
             return 0, ""
@@ -463,13 +464,13 @@ def deed(node: Role, event: Event | None) -> tuple[Epoch, str] | None:
     return None
 
 
-KEPT_OUT = "kept out"
+KEPT_OUT = "rejected"
 deeds = diary(Role, deed)
 
 
 @picture(sees=[deeds, registers.operations])
 def owners_and_writes(system: System) -> Timeline:
-    """Each client's lease by its own clock, and what reached the storage."""
+    """Each client's lease by its own clock, and the requests that reached the storage."""
     clients = [client.pid for client in system.all(Client)]
     lanes = [(c.pid, [*leases(system, c)]) for c in system.all(Client)]
     lanes += [(s.pid, [*accesses(system, s)]) for s in system.all(Storage)]
@@ -478,7 +479,7 @@ def owners_and_writes(system: System) -> Timeline:
 
 
 def leases(system: System, client: Client) -> Iterator[Bar]:
-    """A lease ends when a newer one is known, but its client may sleep through that."""
+    """Yield the client's lease periods.  A later epoch ends one, even if the client is unaware."""
     told = system.told(deeds)
     over = client.expiry is not None and system.local_time(client.pid) >= client.expiry
     for start, end, (epoch, until) in periods(told, client.pid):
@@ -495,7 +496,7 @@ def leases(system: System, client: Client) -> Iterator[Bar]:
 
 
 def accesses(system: System, storage: Storage) -> Iterator[Bar]:
-    """One of an older epoch than any before it is late."""
+    """Yield the requests at the storage.  A request served after a later epoch is marked late."""
     newest = 0
     for at, _, (epoch, what) in periods(system.told(deeds), storage.pid):
         if what.endswith(KEPT_OUT):

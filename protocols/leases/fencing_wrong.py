@@ -1,4 +1,4 @@
-"""Fencing gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of fencing: each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.leases.fencing import Epoch, Gate, Grantor, Kill, Killed, Nonce, Storage
@@ -9,7 +9,7 @@ from protocols.leases.fencing import Epoch, Gate, Grantor, Kill, Killed, Nonce, 
     search="--set retry=14 --ask 'c1 Store value=A' --ask 'c2 Store value=B' --horizon 14",
 )
 class NoFencing(Storage):
-    """The storage relies on its clients to check their leases, and accepts whatever they write."""
+    """The storage trusts its clients to check their leases, and accepts every write."""
 
     def fences(self, src: Pid, epoch: Epoch) -> bool:
         return False
@@ -21,7 +21,7 @@ class NoFencing(Storage):
     "--horizon 14",
 )
 class NoGate(Gate):
-    """The client is switched off, but what it has already sent still gets through."""
+    """The client is killed, but the storage still accepts its requests that are in flight."""
 
     @upon(Kill)
     def cut_off(self, src: Pid, who: Pid) -> None:
@@ -34,16 +34,18 @@ class NoGate(Gate):
     "--horizon 10 --grain 10",
 )
 class ForgetsEpoch(Grantor):
-    """The grantor does not write its epoch to disk, and starts counting again after a crash: two
-    clients hold the same token."""
+    """The grantor does not persist its epoch, and restarts the count after a crash.  Two clients
+    then hold the same fencing token.
+    """
 
     epoch: Epoch = 0
 
 
 @breaks("FN.S3", search="--ask 'c1 Read' --horizon 1")
 class SilentReads(Storage):
-    """A read does not leave its epoch behind: a late write of an older owner can still change what
-    the new owner has just read, and relies on."""
+    """The storage does not record the epoch of a read.  A late write from an earlier owner can
+    still change the value that the new owner has just read.
+    """
 
     def note(self, src: Pid, epoch: Epoch, nonce: Nonce) -> None:
         pass

@@ -1,21 +1,21 @@
-"""Leases: locks that open by themselves when their holder is silent for too long.
+"""Leases: distributed locks that expire unless they are renewed.
 
-Promise  At most one node owns the lease at any time, though nobody has to know what time it is, and
-         whatever happens to the messages.  A lease that is not renewed is free again after its
-         term, even if its holder is dead or cut off.
-Model    Links lose, delay, reorder and duplicate.  Nodes crash and come back with what they wrote
-         to disk.  Each node has a clock of its own.  Their times need not agree, but they run at a
-         rate of 1, give or take `rho`, and nobody sets them.
-Why      The holder counts its term from when it *asked*, the grantor from when it granted, which is
-         later.  And the holder counts a shorter term, term * (1-rho)/(1+rho): even by the slowest
-         clock this is over before the full term is over by the fastest.  No bound on delays is
-         needed: a grant that comes too late is simply worth nothing.
-Roles    g grants the lease; h1, h2, .. want to hold it.  `Acquire` asks for it, or for more time,
-         and `GiveUp` returns it.  With `renew` the holder asks for more whenever half of its term
-         is over.  A node that is refused asks again every `retry`.  The owner has to look at its
-         clock each time before it acts; and even then there may be a pause in between (see
-         fencing).
-Cost     2 messages, 2 delays for each grant and each renewal; a grant is 1 disk write, of g.
+Promise  Mutual exclusion: at most one node holds the lease at any time, without synchronized clocks
+         and despite any network fault.  A lease that is not renewed becomes free after its term,
+         even if its holder has crashed or is partitioned.
+Model    Messages may be lost, delayed, reordered and duplicated.  Nodes crash and recover with
+         their stable storage.  Each node has its own clock.  Clocks need not be synchronized, but
+         they run at a rate between 1 - `rho` and 1 + `rho`, and are never set.
+Why      The holder measures its term from when it sent the *request*, and the grantor from when it
+         granted, which is later.  The holder also shortens the term to term * (1-rho)/(1+rho) to
+         allow for clock drift: even on the slowest clock, this ends before the full term ends on
+         the fastest.  No bound on message delays is needed, since a grant that arrives too late has
+         simply expired.
+Roles    g is the grantor, and h1, h2, .. compete for the lease.  `Acquire` requests or renews it,
+         and `GiveUp` releases it.  With `renew`, the holder renews it halfway through each term.  A
+         node that is denied asks again every `retry`.  The holder must check its clock before every
+         action, and may still be paused between the check and the action (see fencing).
+Cost     Each grant or renewal takes 2 messages and 2 delays.  A grant also takes 1 disk write at g.
 Source   Gray and Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus"
          (lecture, Duke University).
 """
@@ -33,8 +33,8 @@ from playground.protocol.model import TRUST, Assumption, Link
 from playground.protocol.pictures import Bar, Timeline, on_the_clock, own_clocks, periods, picture
 from playground.protocol.replies import answers, no_reply
 
-Epoch = Annotated[int, ranked]  # numbers the grants, and so tells apart what their holders do
-Nonce = tuple[int, Annotated[int, ranked]]  # numbers the requests of a node, over all its lives
+Epoch = Annotated[int, ranked]  # the sequence number of a grant
+Nonce = tuple[int, Annotated[int, ranked]]  # (incarnation, counter): unique across crashes
 
 
 # fmt: off
@@ -50,12 +50,12 @@ class Expire(Timer):                            pass
 
 
 class Acquire(Input):
-    """Get the lease, or more time."""
+    """Acquire or renew the lease."""
 
 
 @no_reply
 class GiveUp(Input):
-    """The lease is no longer needed."""
+    """Release the lease."""
 
 
 @answers(Acquire, text="acquired in epoch {epoch}")
@@ -68,7 +68,7 @@ class Lost(Output):
 
 
 class Holder(Role):
-    """Wants to own the lease."""
+    """A node that competes for the lease."""
 
     grantor: Pid
     term: Instant
@@ -78,30 +78,30 @@ class Holder(Role):
     incarnation: int = stable(0)
     count: Annotated[int, ranked] = 0
     wanted: bool = False
-    asked: Nonce | None = None  # what it waits for an answer to
-    t0: Moment | None = None  # when it asked that
+    asked: Nonce | None = None  # the pending request
+    t0: Moment | None = None  # when the pending request was sent
     epoch: Epoch = 0
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """You no longer own anything; and no answer to a request from your last life is for you."""
+        """Start a new incarnation without the lease, so that old replies are ignored."""
         self.incarnation += 1
 
     def owns(self) -> bool:
         return self.owns_at(self.local_time())
 
     def owns_at(self, now: Instant) -> bool:
-        """May it act as the owner, when its clock shows this?"""
+        """Return whether the lease is valid at the local time `now`."""
         return self.expiry is not None and now < self.expiry
 
     @upon(Acquire)
     def acquire(self) -> None:
-        """From now on it wants the lease."""
+        """Request the lease, and retry until it is granted."""
         self.wanted = True
         self.ask()
 
     def ask(self) -> None:
-        """Look at the clock, and ask for the lease; or, if you own it, for more time."""
+        """Record the time, and request the lease, or its renewal if it is still valid."""
         self.count += 1
         self.asked = (self.incarnation, self.count)
         self.t0 = self.local_time()
@@ -113,7 +113,7 @@ class Holder(Role):
 
     @upon(LeaseGrant)
     def own(self, src: Pid, nonce: Nonce, epoch: Epoch, term: Instant) -> None:
-        """The lease is yours, counted from when you asked; the grantor starts counting later."""
+        """Acquire the lease.  Its term runs from the request, before the grantor's term starts."""
         if nonce != self.asked or self.t0 is None:
             return
         expiry = self.expires(self.t0, term)
@@ -122,7 +122,7 @@ class Holder(Role):
             self.have(epoch, expiry)
 
     def expires(self, t0: Instant, term: Instant) -> Instant:
-        """When the term is over for sure, even if this clock is slow and the grantor's is fast."""
+        """Return an expiry that is safe even if this clock is slow and the grantor's is fast."""
         return t0 + term * (1 - self.rho) / (1 + self.rho)
 
     def have(self, epoch: Epoch, expiry: Instant) -> None:
@@ -137,20 +137,20 @@ class Holder(Role):
 
     @upon(Deny)
     def wait(self, src: Pid, nonce: Nonce) -> None:
-        """Another node has it; ask again later."""
+        """Wait for the next retry, since another node holds the lease."""
         if nonce == self.asked:
             self.asked = self.t0 = None
 
     @upon(Retry)
     @upon(RenewNow)
     def ask_again(self) -> None:
-        """A node that wants the lease, or more time, asks until it is granted."""
+        """Repeat the request while this node wants to acquire or renew the lease."""
         if self.wanted:
             self.ask()
 
     @upon(Expire)
     def lose(self) -> None:
-        """The term is over.  This timer is only a reminder: the clock has said so already."""
+        """Report that the lease has expired.  Safety depends on the clock, not on this timer."""
         self.output(Lost(self.epoch))
         self.epoch, self.expiry = 0, None
         if self.wanted:
@@ -158,7 +158,7 @@ class Holder(Role):
 
     @upon(GiveUp)
     def release(self) -> None:
-        """First stop being the owner, and only then say so."""
+        """Stop acting as the holder, and only then notify the grantor."""
         self.wanted, self.asked, self.t0 = False, None, None
         if self.expiry is not None:
             epoch, self.epoch, self.expiry = self.epoch, 0, None
@@ -177,26 +177,25 @@ class Holder(Role):
 
 
 class Grantor(Role):
-    """Lends the lease to one node at a time."""
+    """The server that grants the lease to one node at a time."""
 
-    term: Instant  # the longest that it grants
+    term: Instant  # the longest term that it grants
     epoch: Epoch = stable(0)
     holder: Pid | None = stable(None)
-    granted: Nonce | None = None  # the last question of the holder that was answered
+    granted: Nonce | None = None  # the holder's last granted request
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """It has forgotten when the lease ends: wait as long as any lease can last."""
+        """Wait for a full term, since the expiry of the current lease is forgotten."""
         self.expiry = self.local_time() + self.term
 
     def free(self) -> bool:
-        """May another node have it?"""
+        """Return whether the lease may be granted to another node."""
         return self.expiry is None or self.local_time() >= self.expiry
 
     @upon(LeaseReq)
     def grant(self, src: Pid, nonce: Nonce, term: Instant) -> None:
-        """A new grant, with a new epoch; but not while another node may believe that it owns the
-        lease."""
+        """Grant the lease in a new epoch, unless another node's lease may still be valid."""
         if src == self.holder and self.granted is not None and nonce <= self.granted:
             return
         if src != self.holder and not self.free():
@@ -208,7 +207,7 @@ class Grantor(Role):
 
     @upon(Renew)
     def extend(self, src: Pid, epoch: Epoch, nonce: Nonce) -> None:
-        """The holder may have more time, if nobody else has had the lease since."""
+        """Renew the lease, unless it has been granted again or released since that epoch."""
         if (src, epoch) == (self.holder, self.epoch):
             self.lend(src, nonce, self.term)
         else:
@@ -221,7 +220,7 @@ class Grantor(Role):
 
     @upon(Release)
     def take_back(self, src: Pid, epoch: Epoch) -> None:
-        """It is free at once; but an old release says nothing about a newer grant."""
+        """Free the lease at once, but ignore a release from an earlier epoch."""
         if (src, epoch) == (self.holder, self.epoch):
             self.holder = None
             self.granted = self.expiry = None
@@ -246,13 +245,13 @@ def setup(
 ) -> Nodes:
     """The grantor g and the holders h1.."""
     if holders < 1 or min(term, retry) <= 0 or not 0 <= rho < 1:
-        raise ValueError("a lease needs a holder, a term, and clocks that go on")
+        raise ValueError("holders must be at least 1, term and retry positive, and 0 <= rho < 1")
     h = pids("h", holders)
     return [Grantor("g", term), *(Holder(pid, "g", term, rho, retry, renew) for pid in h)]
 
 
 def model(nodes: Nodes) -> Model:
-    """Anything may happen to messages; clocks drift no more than the holders allow for."""
+    """Messages may be lost, duplicated and reordered.  Clock drift is bounded by `rho`."""
     rho = next(node.rho for node in nodes if isinstance(node, Holder))
     links: tuple[Link, ...] = ("lossy", "duplicating", "reordering")
     return Model(timing="timed", links=links, crashes=len(nodes), drift=rho)
@@ -263,8 +262,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that g grants what was asked first, or that a holder gives back what
-    it got first."""
+    """A grant in g's name for each holder's first request, and a release of epoch 1 in each
+    holder's name.
+    """
     found: list[tuple[Pid, Pid, Message]] = []
     for holder in nodes:
         if isinstance(holder, Holder):
@@ -278,33 +278,33 @@ acquisitions = outputs(Acquired)
 CLOCKS: set[Assumption] = {*TRUST, "drift"}
 
 
-@always("LS.S1", needs=CLOCKS)
+@always("LS.S1", needs=CLOCKS, label="Mutual exclusion")
 def one_owner(system: System) -> Verdict:
-    """At any moment, at most one node believes that it owns the lease."""
+    """At any moment, at most one node holds the lease according to its own clock."""
     owners = _owners(system)
     return len(owners) <= 1 or Clash(f"{' and '.join(owners)} own the lease")
 
 
-@between("LS.S2", sees=[acquisitions], needs=CLOCKS)
+@between("LS.S2", sees=[acquisitions], needs=CLOCKS, label="Monotonic epochs")
 def epochs_grow(before: System, after: System) -> Verdict:
-    """Every new owner has a higher epoch than all other owners before it."""
+    """Every new holder has a higher epoch than all other nodes that held the lease before."""
     old = before.seen(acquisitions)
     for pid, (epoch,) in sorted(after.seen(acquisitions) - old, key=repr):
         for other, (earlier,) in sorted(old, key=repr):
             if other != pid and earlier >= epoch:
-                return Clash(f"{pid} gets epoch {epoch}, {other} had epoch {earlier} before")
+                return Clash(f"{pid} gets epoch {epoch} after {other} had epoch {earlier}")
     return True
 
 
-@eventually("LS.L1", sees=[acquisitions], lasting=False)
+@eventually("LS.L1", sees=[acquisitions], lasting=False, label="Progress")
 def served(system: System) -> Verdict:
-    """No request for the lease is open, except for automatic renewals."""
+    """No request for the lease is pending, except for automatic renewals."""
     had = {pid for pid, _ in system.seen(acquisitions)}
     return all(h.renew and h.pid in had for h in system.up(Holder) if h.wanted)
 
 
 def belief(node: Role, event: Event | None) -> tuple[str, Instant | None]:
-    """What a node believes about the lease, and until when by its own clock."""
+    """Return a node's view of the lease, and the expiry by its own clock."""
     if isinstance(event, Crashed) or not isinstance(node, Holder | Grantor) or node.expiry is None:
         return "", None
     if isinstance(node, Holder):
@@ -317,7 +317,7 @@ beliefs = diary(Role, belief)
 
 @picture(sees=[beliefs])
 def owners_over_time(system: System) -> Timeline:
-    """Whose lease it is and until when, as each node believes by its own clock."""
+    """Each node's view of who holds the lease and until when, by its own clock."""
     owners = _owners(system)
     lanes: dict[Pid, list[Bar]] = {node.pid: [] for node in system.all(Role)}
     for pid, bars in lanes.items():
@@ -336,19 +336,21 @@ def owners_over_time(system: System) -> Timeline:
 
 @showpiece(("h1", Acquire()), ("h2", Acquire()), sees=[acquisitions])
 def handed_on(system: System) -> Verdict:
-    """The owner was silent until its term was over, and another node owns the lease now.  Nobody
-    had to find out whether the first one is dead, slow or cut off."""
+    """The holder's lease expires, and another node acquires it.  There is no need to determine
+    whether the first holder has crashed, is slow or is partitioned.
+    """
     owners = _owners(system)
     return bool(owners) and not {pid for pid, _ in system.seen(acquisitions)} <= {*owners}
 
 
 @showpiece(("h1", Acquire()), ("h2", Acquire()), first=["clock h1 rate=0.5"], leaves=["drift"])
 def two_owners(system: System) -> Verdict:
-    """The clock of an owner is slower than was assumed: it still believes that it owns the lease
-    when another node already does."""
+    """A holder's clock is slower than the drift bound allows, so it still relies on the lease after
+    another node has acquired it.
+    """
     return not one_owner(system)
 
 
 def _owners(system: System) -> list[Pid]:
-    """Those that believe that they own the lease."""
+    """Return the nodes that hold the lease according to their own clocks."""
     return [h.pid for h in system.all(Holder) if h.owns_at(system.local_time(h.pid))]

@@ -1,4 +1,4 @@
-"""Leases gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of leases: each breaks one rule."""
 
 from playground.protocol import Instant, Pid, breaks, upon
 from protocols.leases.lease_service import Deny, Epoch, Grantor, Holder, LeaseGrant, LeaseReq, Nonce
@@ -6,8 +6,9 @@ from protocols.leases.lease_service import Deny, Epoch, Grantor, Holder, LeaseGr
 
 @breaks("LS.S1", search="--ask 'h1 Acquire' --ask 'h2 Acquire' --crashes 1 --horizon 12")
 class NoRebootWait(Grantor):
-    """The grantor comes back from a crash, remembers no expiry, and grants the lease to whoever
-    asks next."""
+    """A recovered grantor has forgotten the expiry, and grants the lease to the next node that
+    asks.
+    """
 
     def recover(self) -> None:
         pass
@@ -18,7 +19,7 @@ class NoRebootWait(Grantor):
     search="--set retry=20 --ask 'h1 Acquire' --ask 'h2 Acquire' --horizon 10 --grain 5",
 )
 class TermFromReceipt(Holder):
-    """The holder counts its term from when the grant arrives, not from when it asked."""
+    """The holder measures its term from the arrival of the grant, not from its request."""
 
     @upon(LeaseGrant)
     def own(self, src: Pid, nonce: Nonce, epoch: Epoch, term: Instant) -> None:
@@ -32,7 +33,7 @@ class TermFromReceipt(Holder):
     search="--set rho=0.5 --ask 'h1 Acquire' --ask 'h2 Acquire' --drifts 1 --horizon 12",
 )
 class FullTerm(Holder):
-    """The holder counts the full term, as if all clocks ran at the same rate."""
+    """The holder uses the full term, without allowing for clock drift."""
 
     def expires(self, t0: Instant, term: Instant) -> Instant:
         return t0 + term
@@ -44,8 +45,9 @@ class FullTerm(Holder):
     "--horizon 11 --grain 11",
 )
 class SameLife(Holder):
-    """The holder does not count its lives: after a crash it takes the answer to an old request for
-    the answer to a new one."""
+    """The holder has no incarnation number.  After a crash it mistakes the reply to an old request
+    for the reply to a new one.
+    """
 
     def recover(self) -> None:
         pass
@@ -56,8 +58,9 @@ class SameLife(Holder):
     search="--ask 'h1 Acquire' --ask 'h2 Acquire' --ask 'h1 GiveUp' --ask 'h1 Acquire' --horizon 1",
 )
 class SameEpoch(Grantor):
-    """The grantor begins a new epoch only for a different holder.  So an old release can give away
-    the lease that the same holder has got since."""
+    """The grantor starts a new epoch only for a different holder.  A delayed release can then free
+    a lease that the same holder has since reacquired.
+    """
 
     @upon(LeaseReq)
     def grant(self, src: Pid, nonce: Nonce, term: Instant) -> None:

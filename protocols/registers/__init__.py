@@ -1,6 +1,6 @@
-"""Registers: memory that many share, though it may be made of messages.
+"""Registers: shared memory, and its emulation by message passing.
 
-First the shared_registers themselves. abd_regular makes one of servers, abd_atomic and abd_mwmr
-make it stronger, and weighted_voting lets some servers count more. A register_channel goes the
-other way, and makes messages of memory.
+shared_registers defines safe, regular and atomic registers. abd_regular emulates a register on a
+quorum of servers, abd_atomic and abd_mwmr strengthen it, and weighted_voting gives some servers
+more votes. register_channel does the reverse, and builds message passing from shared memory.
 """

@@ -1,17 +1,19 @@
-"""Atomic ABD: whoever reads a value makes sure that nobody reads an older one afterwards.
+"""Atomic ABD: a single-writer atomic register in which readers write back.
 
-Promise  An atomic register for one writer and many readers: each operation seems to happen at one
-         moment between its call and its answer.  It is wait-free.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  A minority of the nodes crash,
-         and come back with what they wrote to disk.  Nobody lies.
-Why      In the regular register a read may return what only a few servers store, and a later read
-         may ask others.  Here the reader *writes back* what it is about to return, and waits until
-         a majority stores it.  So every later read hears from one of them.
-Roles    w1 writes; r1, r2, .. read; S1, S2, .. store.  `Again` repeats what got no answer.  With
-         `skip_unanimous` a reader does not write back what a whole majority already stores.
-Cost     A write is 2n messages and 2 delays, with n servers; a read 4n and 4, or 2n and 2 if it can
-         skip.  A write is one disk write at the writer, and one at each server; a read is one at
-         each server that did not know the value.
+Promise  An atomic (linearizable) register for one writer and many readers: each operation appears
+         to take effect at one instant between its call and its return.  It is wait-free.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
+         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Why      In the regular register, a read may return a value that only a minority stores, and a later
+         read may contact other servers.  Here the reader *writes back* the value before it returns
+         it, and waits until a majority stores it.  The quorum of every later read includes one of
+         these servers.
+Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  `Again` retransmits
+         unanswered messages.  With `skip_unanimous`, a reader skips the write-back if its whole
+         quorum already stores the value.
+Cost     With n servers, a write takes 2n messages and 2 delays.  A read takes 4n and 4, or 2n and 2
+         without the write-back.  A write takes one disk write at the writer and one at each server;
+         a read takes one at each server that lacked the value.
 Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995); the
          quiz in "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
@@ -26,8 +28,8 @@ from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
-Timestamp = int  # the writer counts its writes; 0 is what was there before
-Nonce = tuple[int, int]  # numbers the reads of a reader, over all its lives
+Timestamp = int  # the write's sequence number; 0 is the initial value
+Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
 Pair = tuple[Timestamp, Value | None]
 Phase = Literal["idle", "asking", "writing back"]
 
@@ -42,30 +44,30 @@ class Again(Timer):                   pass
 
 
 class Writer(Role):
-    """Owns the register: nobody else writes it."""
+    """The single writer of the register."""
 
     servers: tuple[Pid, ...]
     t: Timestamp = stable(0)
-    v: Value | None = None  # what it is writing
-    acks: frozenset[Pid] = frozenset()  # who has acknowledged the last write
+    v: Value | None = None  # the value of the pending write
+    acks: frozenset[Pid] = frozenset()  # the servers that acknowledged the last write
 
     @upon(Write)
     def write(self, value: Value) -> None:
-        """A new timestamp, on disk before anybody sees it."""
+        """Persist a new timestamp, then send it with the value to all servers."""
         self.t += 1
         self.v, self.acks = value, frozenset()
         self.tell()
 
     @upon(Again)
     def tell(self) -> None:
-        """Ask all that have not acknowledged it yet."""
+        """Send the write to every server that has not acknowledged it."""
         if self.v is not None:
             self.send(Store(self.v, self.t), to=set(self.servers) - self.acks)
             self.set_timer(Again())
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Done, as soon as a majority stores it."""
+        """Complete the write once a majority has acknowledged it."""
         if self.v is None or t != self.t:
             return
         self.acks |= {src}
@@ -79,14 +81,14 @@ class Writer(Role):
 
 
 class Server(Role):
-    """Stores the newest value that it was told, by the writer or by a reader."""
+    """A server that stores the newest value received from the writer or a reader."""
 
     t: Timestamp = stable(0)
     v: Value | None = stable(None)
 
     @upon(Store)
     def store(self, src: Pid, v: Value | None, t: Timestamp) -> None:
-        """Acknowledge even an old one: what is stored is at least as new."""
+        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
@@ -100,7 +102,7 @@ class Server(Role):
 
 
 class Reader(Role):
-    """Reads the register, in two phases."""
+    """A reader that queries a majority and then writes back the result."""
 
     servers: tuple[Pid, ...]
     skip_unanimous: bool
@@ -109,16 +111,16 @@ class Reader(Role):
     phase: Phase = "idle"
     r: Nonce = (0, 0)  # the last read
     answers: Map[Pid, Pair] = Map()
-    newest: Pair = (0, None)  # what it is going to return
+    newest: Pair = (0, None)  # the timestamp and value to return
     acks: frozenset[Pid] = frozenset()
 
     def recover(self) -> None:
-        """No answer to a question of the last life is for this one."""
+        """Start a new incarnation, so that replies to earlier reads are ignored."""
         self.incarnation += 1
 
     @upon(Read)
     def read(self) -> None:
-        """Ask everybody, under a number that was never used."""
+        """Query all servers, with a fresh nonce."""
         self.count += 1
         self.r, self.answers = (self.incarnation, self.count), Map()
         self.phase, self.acks = "asking", frozenset()
@@ -126,7 +128,7 @@ class Reader(Role):
 
     @upon(Again)
     def ask(self) -> None:
-        """Ask all that have not answered yet in this phase."""
+        """Send this phase's request to every server that has not replied."""
         if self.phase == "asking":
             self.send(Query(self.r), to=set(self.servers) - set(self.answers))
         elif self.phase == "writing back":
@@ -137,7 +139,7 @@ class Reader(Role):
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
-        """Take the newest value that a majority knows of, and have it stored by a majority."""
+        """With replies from a majority, select the newest value and write it back."""
         if self.phase != "asking" or r != self.r:
             return
         self.answers |= {src: (t, v)}
@@ -151,13 +153,14 @@ class Reader(Role):
             self.ask()
 
     def may_skip(self) -> bool:
-        """Does a majority store it already?"""
+        """Return whether the write-back may be skipped, because a majority stores the value."""
         return self.skip_unanimous and len(set(self.answers.values())) == 1
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Return, as soon as a majority stores it.  An answer to an older write-back with the same
-        timestamp will do as well: the value is stored."""
+        """Return the value once a majority stores it.  An acknowledgement of an earlier write-back
+        with the same timestamp also counts.
+        """
         if self.phase != "writing back" or t != self.newest[0]:
             return
         self.acks |= {src}
@@ -212,13 +215,12 @@ def workload(nodes: Nodes) -> list[Ask]:
 atomic = registers.atomic.known_as("RG.S5")
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
-t_monotone = monotone(Server, "t", "RG.S2")
+t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps")
 
 
 @showpiece(("w1", Write("A")), ("r1", Read()))
 def helping(system: System) -> Verdict:
-    """A reader finishes what a writer has begun: it writes back a value that only few servers
-    store."""
+    """A reader helps the writer: it writes back a value that only a minority stores."""
     for reader in system.up(Reader):
         stored = [server for server in system.all(Server) if server.t >= reader.newest[0]]
         if reader.phase == "writing back" and len(stored) < majority(reader.servers):
@@ -226,7 +228,7 @@ def helping(system: System) -> Verdict:
     return False
 
 
-@always("RG.S3")
+@always("RG.S3", label="Durability")
 def acknowledged_is_stored(system: System) -> Verdict:
     """A server that has acknowledged a write, or a write-back, stores that value or a newer one."""
     stored = {server.pid: server.t for server in system.all(Server)}
@@ -239,16 +241,16 @@ def acknowledged_is_stored(system: System) -> Verdict:
     return True
 
 
-@always("RG.S4")
+@always("RG.S4", label="Unique timestamps")
 def same_value(system: System) -> Verdict:
     """Servers that store the same timestamp store the same value."""
     stored = ((server.t, server.pid, server.v) for server in system.all(Server))
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False)
+@eventually("RG.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every operation of a client that is up has returned."""
+    """Every operation of a running client has returned."""
     return all(writer.v is None for writer in system.up(Writer)) and all(
         reader.phase == "idle" for reader in system.up(Reader)
     )

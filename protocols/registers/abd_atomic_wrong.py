@@ -1,4 +1,4 @@
-"""Atomic ABD gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of atomic ABD: each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.registers import Value
@@ -10,7 +10,7 @@ from protocols.registers.abd_atomic import Reader, Server, Store, Stored, Timest
     search="--set readers=2 --ask 'w1 Write value=A' --ask 'r1 Read' --ask 'r2 Read' --timers 0",
 )
 class NoWriteBack(Reader):
-    """The reader returns what it has found at once, though the next reader may not find it."""
+    """The reader returns without writing back, so a later read may return an older value."""
 
     def may_skip(self) -> bool:
         return True
@@ -23,8 +23,9 @@ class NoWriteBack(Reader):
     "--ask 'r1 Read' --timers 0 --crashes 1",
 )
 class ForgetsTime(Writer):
-    """The writer does not keep its timestamp on disk, and starts counting again after a crash: the
-    servers acknowledge what it writes, and ignore it."""
+    """The writer does not persist its timestamp, and restarts the count after a crash.  The servers
+    acknowledge its writes but ignore them.
+    """
 
     t: Timestamp = 0
 
@@ -36,7 +37,7 @@ class ForgetsTime(Writer):
     "--ask 'r1 Read' --timers 0 --duplicates any",
 )
 class TakesAllWrites(Server):
-    """The server stores whatever comes, even a late copy of an old write."""
+    """The server ignores timestamps, and stores even a late duplicate of an old write."""
 
     @upon(Store)
     def store(self, src: Pid, v: Value | None, t: Timestamp) -> None:

@@ -1,19 +1,19 @@
-"""ABD for many writers: a writer first asks how far the others have got.
+"""Multi-writer ABD: an atomic register in which writers first query the latest timestamp.
 
-Promise  An atomic register for many writers and many readers: each operation seems to happen at one
-         moment between its call and its answer.  It is wait-free.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  A minority of the nodes crash,
-         and come back with what they wrote to disk.  Nobody lies.
-Why      A writer that counts only its own writes may be far behind another one, and then the
-         servers ignore what it writes.  So it first asks a majority, one of which knows the last
-         write, and goes one further.  Two writers may arrive at the same number at the same time;
-         so a timestamp is a number and the writer's name, which decides between equal numbers.
-         Readers write back what they return, as in the register with one writer.
-Roles    w1, w2, .. write; r1, r2, .. read; S1, S2, .. store.  `Again` repeats what got no answer.
-         A writer keeps its last timestamp on disk: if it crashes in the middle of a write, the next
-         write must not get the same one.
-Cost     4n messages and 4 delays for each write and each read, with n servers; a write is one disk
-         write at the writer, and one at each server.
+Promise  An atomic (linearizable) register for many writers and many readers: each operation appears
+         to take effect at one instant between its call and its return.  It is wait-free.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
+         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Why      A writer that counts only its own writes may lag behind another, and the servers would
+         ignore its writes.  So it first queries a majority quorum, which includes a server with the
+         latest write, and increments the highest number.  Concurrent writers may choose the same
+         number, so a timestamp also contains the writer's name as a tie-breaker.  Readers write
+         back the value that they return, as in the single-writer register.
+Roles    w1, w2, .. are writers, r1, r2, .. readers, and S1, S2, .. servers.  `Again` retransmits
+         unanswered messages.  A writer persists its last timestamp, so that it does not reuse the
+         timestamp after a crash in the middle of a write.
+Cost     With n servers, each write and each read takes 4n messages and 4 delays.  A write takes one
+         disk write at the writer and one at each server.
 Source   Lynch and Shvartsman, "Robust emulation of shared memory" (1997); the quiz in
          "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
@@ -28,11 +28,11 @@ from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
 Timestamp = tuple[int, Pid]  # the number of the write, and its writer
-Nonce = tuple[int, int]  # numbers the operations of a client, over all its lives
+Nonce = tuple[int, int]  # (incarnation, counter): identifies an operation across crashes
 Pair = tuple[Timestamp, Value | None]
 Phase = Literal["idle", "asking", "storing"]
 
-ZERO: Timestamp = (0, "")  # of what was there before
+ZERO: Timestamp = (0, "")  # the timestamp of the initial value
 
 
 # fmt: off
@@ -45,7 +45,7 @@ class Again(Timer):                   pass
 
 
 class Client(Role):
-    """Works in two phases: it asks a majority, and then has a majority store something."""
+    """A client with two phases: it queries a majority, then stores a value on a majority."""
 
     servers: tuple[Pid, ...]
     incarnation: int = stable(0)
@@ -53,15 +53,15 @@ class Client(Role):
     phase: Phase = "idle"
     r: Nonce = (0, 0)  # the last operation
     answers: Map[Pid, Pair] = Map()
-    pair: Pair = (ZERO, None)  # what it has stored
+    pair: Pair = (ZERO, None)  # the timestamp and value of the second phase
     acks: frozenset[Pid] = frozenset()
 
     def recover(self) -> None:
-        """No answer to a question of the last life is for this one."""
+        """Start a new incarnation, so that replies to earlier operations are ignored."""
         self.incarnation += 1
 
     def begin(self) -> None:
-        """Ask everybody, under a number that was never used."""
+        """Query all servers, with a fresh nonce."""
         self.count += 1
         self.r, self.answers = (self.incarnation, self.count), Map()
         self.phase, self.acks = "asking", frozenset()
@@ -69,7 +69,7 @@ class Client(Role):
 
     @upon(Again)
     def ask(self) -> None:
-        """Ask all that have not answered yet in this phase."""
+        """Send this phase's request to every server that has not replied."""
         if self.phase == "asking":
             self.send(Query(self.r), to=set(self.servers) - set(self.answers))
         elif self.phase == "storing":
@@ -80,7 +80,7 @@ class Client(Role):
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
-        """When a majority has answered, have a majority store the result."""
+        """With replies from a majority, start the second phase, which stores the result."""
         if self.phase != "asking" or r != self.r:
             return
         self.answers |= {src: (t, v)}
@@ -91,12 +91,12 @@ class Client(Role):
             self.ask()
 
     def chosen(self, newest: Pair) -> Pair:
-        """What is to be stored, given the newest that a majority knows of."""
+        """Return the timestamp and value to store, given the newest pair in the quorum."""
         return newest
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Done, as soon as a majority stores it."""
+        """Complete the operation once a majority has acknowledged it."""
         if self.phase != "storing" or t != self.pair[0]:
             return
         self.acks |= {src}
@@ -106,7 +106,7 @@ class Client(Role):
             self.done()
 
     def done(self) -> None:
-        """Tell the result."""
+        """Output the result of the operation."""
 
     def __pane__(self) -> Pane:
         replies = self.answers if self.phase == "asking" else self.acks
@@ -119,7 +119,7 @@ class Client(Role):
 
 
 class Writer(Client):
-    """Stores something newer than all that a majority knows of."""
+    """A writer that uses a timestamp higher than any in its quorum."""
 
     t: int = stable(0)  # the last number that it used
     value: Value | None = None
@@ -130,7 +130,7 @@ class Writer(Client):
         self.begin()
 
     def chosen(self, newest: Pair) -> Pair:
-        """A new timestamp, on disk before anybody sees it."""
+        """Persist a new, higher timestamp before it is sent."""
         (t, _), _ = newest
         self.t = max(t, self.t) + 1
         return (self.t, self.pid), self.value
@@ -142,7 +142,7 @@ class Writer(Client):
 
 
 class Server(Role):
-    """Stores the newest value that it was told."""
+    """A server that stores the newest value that it has received."""
 
     t: Timestamp = stable(ZERO)
     v: Value | None = stable(None)
@@ -153,7 +153,7 @@ class Server(Role):
 
     @upon(Store)
     def store(self, src: Pid, v: Value | None, t: Timestamp) -> None:
-        """Acknowledge even an old one: what is stored is at least as new."""
+        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
@@ -163,7 +163,7 @@ class Server(Role):
 
 
 class Reader(Client):
-    """Writes back what it returns, so that nobody reads an older value afterwards."""
+    """A reader that writes back its result, so that no later read returns an older value."""
 
     @upon(Read)
     def read(self) -> None:
@@ -202,46 +202,44 @@ def workload(nodes: Nodes) -> list[Ask]:
 atomic = registers.atomic.known_as("RG.S5")
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
-t_monotone = monotone(Server, "t", "RG.S2")
+t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps")
 
 
-@always("RG.S3")
+@always("RG.S3", label="Durability")
 def acknowledged_is_stored(system: System) -> Verdict:
-    """A server that has acknowledged something stores it, or something newer."""
+    """A server that has acknowledged a value stores that value or a newer one."""
     stored = {server.pid: server.t for server in system.all(Server)}
     for client in system.all(Client):
         for pid in sorted(client.acks):
             if stored.get(pid, ZERO) < client.pair[0]:
                 t, n = client.pair[0]
-                return Clash(f"{pid} has lost write ({t}, {n}), which it told {client.pid} of")
+                return Clash(f"{pid} has lost write ({t}, {n}), acknowledged to {client.pid}")
     return True
 
 
-@always("RG.S4")
+@always("RG.S4", label="Unique timestamps")
 def same_value(system: System) -> Verdict:
     """Servers that store the same timestamp store the same value."""
     stored = ((server.t, server.pid, server.v) for server in system.all(Server))
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False)
+@eventually("RG.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every operation of a client that is up has returned."""
+    """Every operation of a running client has returned."""
     return all(client.phase == "idle" for client in system.up(Client))
 
 
 @showpiece(("w1", Write("A")), ("w2", Write("B")))
 def same_number(system: System) -> Verdict:
-    """Two writers have arrived at the same number at the same time: their names decide which write
-    is the newer one."""
+    """Two concurrent writers choose the same number, and their names break the tie."""
     storing = [writer.t for writer in system.up(Writer) if writer.phase == "storing"]
     return len(storing) > len(set(storing))
 
 
 @showpiece(("w1", Write("A")), ("r1", Read()))
 def helping(system: System) -> Verdict:
-    """A reader finishes what a writer has begun: it writes back a value that only few servers
-    store."""
+    """A reader helps a writer: it writes back a value that only a minority stores."""
     for reader in system.up(Reader):
         stored = [server for server in system.all(Server) if server.t >= reader.pair[0]]
         if reader.phase == "storing" and len(stored) < majority(reader.servers):

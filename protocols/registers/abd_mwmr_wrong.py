@@ -1,4 +1,4 @@
-"""ABD for many writers gone wrong: mistakes that are easily made, each in one rule."""
+"""Known bugs of multi-writer ABD: each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.registers import Value
@@ -12,7 +12,7 @@ from protocols.registers.abd_mwmr import Again, Nonce, Pair, Present, Reader, Ti
     "--ask 'r1 Read' --timers 0",
 )
 class CountsAlone(Writer):
-    """The writer does not check how far the others have got: it counts only its own writes."""
+    """The writer ignores the timestamps in its quorum, and counts only its own writes."""
 
     def chosen(self, newest: Pair) -> Pair:
         return super().chosen(((0, ""), None))
@@ -24,7 +24,7 @@ class CountsAlone(Writer):
     search="quiz1_no_name --until 1 --ask 'r1 Read' --ask 'r2 Read' --timers 0 --walks 100",
 )
 class NoName(Writer):
-    """The timestamp is the number alone, so two writers may use the same for different values."""
+    """Timestamps have no tie-breaker, so two writers may use the same one for different values."""
 
     def chosen(self, newest: Pair) -> Pair:
         (t, _), value = super().chosen(newest)
@@ -37,8 +37,9 @@ class NoName(Writer):
     "--timers 0 --crashes 1",
 )
 class ForgetsTime(Writer):
-    """The writer does not keep its last timestamp on disk: after a crash it may use it again, for
-    another value."""
+    """The writer does not persist its last timestamp, and may reuse it for another value after a
+    crash.
+    """
 
     t: int = 0
 
@@ -49,7 +50,7 @@ class ForgetsTime(Writer):
     "--timers 0 --walks 100000",
 )
 class NoWriteBack(Reader):
-    """The reader does not wait until what it returns is written back."""
+    """The reader returns without waiting for its write-back to complete."""
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:

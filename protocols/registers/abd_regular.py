@@ -1,25 +1,26 @@
-"""ABD: a register in the memory of many servers, a minority of which may be dead.
+"""ABD: a regular register emulated with majority quorums.
 
-Promise  A regular register for one writer: a read returns what was written last, or what is being
-         written at the same time.  It is wait-free: every operation ends, whatever the other
-         clients do.  It is not atomic: of two reads during one write, the first may return the new
-         value and the second the old one.  With several writers nothing at all is promised.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  A minority of the nodes crash,
-         and come back with what they wrote to disk.  Nobody lies.
-Why      Any two majorities share a server.  So in every majority that answers a read, somebody has
-         acknowledged the last completed write, and no completed write has a higher timestamp.
-Roles    w1 writes; r1, r2, .. read; S1, S2, .. store.  `Again` repeats what got no answer.  With
-         `remember` a reader never returns anything older than what it returned before.  If there is
-         only one reader, that makes the register atomic, at the price of a disk write whenever it
-         reads something new.
-Choices  The lecture leaves open whether a server acknowledges a write that it already knows.  It
-         must: otherwise a writer whose WACK is lost would wait for ever.  A client that is asked
-         for something new gives up what it has begun, though its messages may still arrive.
-Cost     2n messages and 2 delays for each write and each read, with n servers; a write is one disk
-         write at the writer, and one at each server.
+Promise  A regular register for one writer: a read returns the value of the last completed write or
+         of a concurrent write.  It is wait-free: every operation completes, regardless of the other
+         clients.  It is not atomic: of two reads during one write, the first may return the new
+         value and the second the old one (a new-old inversion).  With several writers there are no
+         guarantees.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  A minority of the
+         nodes may crash, and recover with their stable storage.  No Byzantine faults.
+Why      Any two majorities intersect.  So every read quorum includes a server that acknowledged the
+         last completed write, and no completed write has a higher timestamp.
+Roles    w1 is the writer, r1, r2, .. are readers, and S1, S2, .. are servers.  `Again` retransmits
+         unanswered messages.  With `remember`, a reader never returns a value older than one that
+         it returned before.  With a single reader this makes the register atomic, at the cost of a
+         disk write for each new value read.
+Choices  The lecture does not say whether a server acknowledges a write that it already stores.  It
+         must, or a writer whose WACK is lost would wait forever.  A client that starts a new
+         operation abandons the pending one, whose messages may still arrive.
+Cost     With n servers, each write and each read takes 2n messages and 2 delays.  A write takes one
+         disk write at the writer and one at each server.
 Source   Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995);
-         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).  Its quiz is in
-         the scenarios quiz1_*.
+         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).  The lecture's
+         quiz is in the scenarios quiz1_*.
 """
 
 from playground.protocol.nodes import for_existing
@@ -30,8 +31,8 @@ from playground.protocol import registers
 from playground.protocol.display import OnDisk, Pane, describe, label_as, tally
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
-Timestamp = int  # the writer counts its writes; 0 is what was there before
-Nonce = tuple[int, int]  # numbers the reads of a reader, over all its lives
+Timestamp = int  # the write's sequence number; 0 is the initial value
+Nonce = tuple[int, int]  # (incarnation, counter): identifies a read across crashes
 Pair = tuple[Timestamp, Value | None]
 
 
@@ -45,30 +46,30 @@ class Again(Timer):                   pass
 
 
 class Writer(Role):
-    """Owns the register: nobody else writes it."""
+    """The single writer of the register."""
 
     servers: tuple[Pid, ...]
     t: Timestamp = stable(0)
-    v: Value | None = None  # what it is writing
-    acks: frozenset[Pid] = frozenset()  # who has acknowledged the last write
+    v: Value | None = None  # the value of the pending write
+    acks: frozenset[Pid] = frozenset()  # the servers that acknowledged the last write
 
     @upon(Write)
     def write(self, value: Value) -> None:
-        """A new timestamp, on disk before anybody sees it."""
+        """Persist a new timestamp, then send it with the value to all servers."""
         self.t += 1
         self.v, self.acks = value, frozenset()
         self.tell()
 
     @upon(Again)
     def tell(self) -> None:
-        """Ask all that have not acknowledged it yet."""
+        """Send the write to every server that has not acknowledged it."""
         if self.v is not None:
             self.send(Store(self.v, self.t), to=set(self.servers) - self.acks)
             self.set_timer(Again())
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Done, as soon as a majority stores it."""
+        """Complete the write once a majority has acknowledged it."""
         if self.v is None or t != self.t:
             return
         self.acks |= {src}
@@ -85,14 +86,14 @@ class Writer(Role):
 
 
 class Server(Role):
-    """Stores the newest value that it was told."""
+    """A server that stores the newest value that it has received."""
 
     t: Timestamp = stable(0)
     v: Value | None = stable(None)
 
     @upon(Store)
     def store(self, src: Pid, v: Value, t: Timestamp) -> None:
-        """Acknowledge even an old one: what is stored is at least as new."""
+        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
@@ -106,35 +107,35 @@ class Server(Role):
 
 
 class Reader(Role):
-    """Reads the register."""
+    """A reader that returns the newest value in a majority."""
 
     servers: tuple[Pid, ...]
     incarnation: int = stable(0)
     count: int = 0
-    r: Nonce | None = None  # the read that is under way
+    r: Nonce | None = None  # the pending read
     answers: Map[Pid, Pair] = Map()
 
     def recover(self) -> None:
-        """No answer to a question of the last life is for this one."""
+        """Start a new incarnation, so that replies to earlier reads are ignored."""
         self.incarnation += 1
 
     @upon(Read)
     def read(self) -> None:
-        """Ask everybody, under a number that was never used."""
+        """Query all servers, with a fresh nonce."""
         self.count += 1
         self.r, self.answers = (self.incarnation, self.count), Map()
         self.query()
 
     @upon(Again)
     def query(self) -> None:
-        """Ask all that have not answered yet."""
+        """Query every server that has not replied."""
         if self.r is not None:
             self.send(Query(self.r), to=set(self.servers) - set(self.answers))
             self.set_timer(Again())
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
-        """The newest value that a majority knows of."""
+        """With replies from a majority, return the value with the highest timestamp."""
         if r != self.r:
             return
         self.answers |= {src: (t, v)}
@@ -159,7 +160,7 @@ class Reader(Role):
 
 
 class RememberingReader(Reader):
-    """Never returns anything older than what it returned before."""
+    """A reader that never returns a value older than one that it returned before."""
 
     last: Pair = stable((0, None))
 
@@ -183,7 +184,7 @@ label_as(Present, "{v} · t {t} · op {r}")
 
 
 def setup(servers: int = 3, writers: int = 1, readers: int = 2, remember: bool = False) -> Nodes:
-    """Servers S1.., the writer w1 and readers r1..; a second writer is more than ABD can bear."""
+    """Servers S1.., the writer w1 and readers r1..; a second writer voids all guarantees."""
     if servers < 1 or writers < 1 or readers < 0:
         raise ValueError("a register needs at least one server and one writer")
     s = pids("S", servers)
@@ -193,7 +194,7 @@ def setup(servers: int = 3, writers: int = 1, readers: int = 2, remember: bool =
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority may be down.  What is promised depends on how many write and read."""
+    """A minority may be down.  The guarantees depend on the numbers of writers and readers."""
     servers, writers, readers = (_those(nodes, role) for role in (Server, Writer, Reader))
     gives_up: tuple[str, ...] = ("atomic",)
     if len(writers) > 1:
@@ -219,14 +220,14 @@ def workload(nodes: Nodes) -> list[Ask]:
 regular = registers.regular.known_as("RG.S1")
 safe = registers.safe
 atomic = registers.atomic
-t_monotone = monotone(Server, "t", "RG.S2")
+t_monotone = monotone(Server, "t", "RG.S2", label="Monotonic timestamps")
 
 
 returns = outputs(Returned)
 
 
 def read_early(system: System) -> Verdict:
-    """A read has returned what only one server stores so far."""
+    """Return whether a read has returned a value that only one server stores."""
     stored = [server.v for server in system.all(Server)]
     read = {returned.value for _, returned in system.seen(returns)} - {None}
     return any(stored.count(value) == 1 for value in read)
@@ -240,32 +241,34 @@ def read_early(system: System) -> Verdict:
     via=read_early,
 )
 def inversion(system: System) -> Verdict:
-    """First new, then old: a read returns the new value, and a later one still the old one."""
+    """New-old inversion: a read returns the new value, and a later read returns the old one."""
     return not registers.atomic(system)
 
 
-@always("RG.S3")
+@always("RG.S3", label="Durability")
 def acknowledged_is_stored(system: System) -> Verdict:
-    """A server that has acknowledged a write stores it, or a newer one.  So a majority stores every
-    completed write, or something newer."""
+    """A server that has acknowledged a write stores that write or a newer one.  So every completed
+    write, or a newer one, is on a majority.
+    """
     stored = {server.pid: server.t for server in system.all(Server)}
     for writer in system.all(Writer):
         for pid in sorted(writer.acks):
             if stored.get(pid, 0) < writer.t:
-                return Clash(f"{pid} stores write {stored.get(pid, 0)}, {writer.pid}'s {writer.t}")
+                acknowledged = f"write {writer.t} of {writer.pid}"
+                return Clash(f"{pid} stores write {stored.get(pid, 0)}, not {acknowledged}")
     return True
 
 
-@always("RG.S4")
+@always("RG.S4", label="Unique timestamps")
 def same_value(system: System) -> Verdict:
     """Servers that store the same timestamp store the same value."""
     stored = ((server.t, server.pid, server.v) for server in system.all(Server))
     return at_most_one_per("timestamp", "stores", stored)
 
 
-@eventually("RG.L1", lasting=False)
+@eventually("RG.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every operation of a client that is up has returned."""
+    """Every operation of a running client has returned."""
     return all(writer.v is None for writer in system.up(Writer)) and all(
         reader.r is None for reader in system.up(Reader)
     )

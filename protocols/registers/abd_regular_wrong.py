@@ -1,4 +1,4 @@
-"""ABD gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of ABD: each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.registers import Value
@@ -8,7 +8,7 @@ from protocols.registers.abd_regular import Timestamp, Writer
 
 @breaks("regular", search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0")
 class WritesToOne(Writer):
-    """quorum = 1: the write is done when a single server stores it."""
+    """The write quorum is 1: a write completes when a single server stores it."""
 
     def enough(self) -> int:
         return 1
@@ -16,7 +16,7 @@ class WritesToOne(Writer):
 
 @breaks("regular", search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0")
 class ReadsFromOne(Reader):
-    """quorum = 1: the read believes the first server that answers."""
+    """The read quorum is 1: a read returns the first reply."""
 
     def enough(self) -> int:
         return 1
@@ -27,7 +27,7 @@ class ReadsFromOne(Reader):
     search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0 --ask 'r1 Read'",
 )
 class TakesAnyAnswer(Reader):
-    """The reader does not check the number of its read: late answers to an old read count, too."""
+    """The reader does not check the nonce, so late replies to an earlier read also count."""
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
@@ -40,7 +40,7 @@ class TakesAnyAnswer(Reader):
     search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0 --duplicates 1",
 )
 class CountsAnswers(Reader):
-    """The reader counts answers, not servers: one that answers twice is a majority."""
+    """The reader counts replies instead of servers, so a duplicated reply forms a majority."""
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
@@ -55,8 +55,9 @@ class CountsAnswers(Reader):
     "--ask 'r1 Read' --timers 0 --crashes 1",
 )
 class ForgetsTime(Writer):
-    """The writer does not keep its timestamp on disk, and starts counting again after a crash: the
-    servers acknowledge what it writes, and ignore it."""
+    """The writer does not persist its timestamp, and restarts the count after a crash.  The servers
+    acknowledge its writes but ignore them.
+    """
 
     t: Timestamp = 0
 
@@ -68,7 +69,7 @@ class ForgetsTime(Writer):
     "--ask 'r1 Read' --timers 0 --duplicates any",
 )
 class TakesAllWrites(Server):
-    """The server stores whatever comes, even a late copy of an old write."""
+    """The server ignores timestamps, and stores even a late duplicate of an old write."""
 
     @upon(Store)
     def store(self, src: Pid, v: Value, t: Timestamp) -> None:
@@ -82,8 +83,7 @@ class TakesAllWrites(Server):
     search="--set readers=1 --ask 'w1 Write value=A' --ask 'r1 Read' --timers 0 --crashes 1",
 )
 class MemoryOnly(Server):
-    """The server keeps the register in memory only: in a crash it loses what it has
-    acknowledged."""
+    """The server does not persist the register, so a crash loses acknowledged writes."""
 
     t: Timestamp = 0
     v: Value | None = None

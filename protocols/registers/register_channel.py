@@ -1,23 +1,24 @@
-"""Register channel: a reliable channel made of two registers.
+"""Register channel: a reliable channel built from two shared registers.
 
-Theorem 1 of the lecture: shared memory can do all that reliable channels can.  The other direction
-is ABD, which makes registers of channels, as long as a majority is up.  So what is impossible with
-one of them, such as consensus if one process may crash, is impossible with the other.
+This is theorem 1 of the lecture cited below: shared memory can emulate reliable channels.  ABD
+gives the converse, and emulates registers with channels as long as a majority is running.  So an
+impossibility result for one model, such as that of consensus with one crash, also holds in the
+other.
 
-Promise  What p1 has written arrives at p2: once, in order, and without a gap, as long as p2 keeps
-         reading.
-Forms    log         each process has a register with all that it ever sent, and the others take
-                     what is new.  It grows for ever.
-         handshake   p1 writes one message with its number, and p2 writes the number of the last one
-                     that it took.  p1 waits for that before it writes the next one.
-         one_bit     the same, but a number is odd or even.  With regular registers that is too
-                     little: a read during a write may return the old message again, which then
-                     looks like a new one.
-Model    Asynchronous; any number of processes crash, for good.  With `memory=registers/abd_regular`
-         the registers are themselves simulated by messages, and a majority must be up.
-Cost     log: one write, and one read at least, for each message; handshake: two of each.
-Source   "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015), whose proof this
-         is.
+Promise  Every message that p1 has written is delivered at p2 exactly once, in order and without
+         gaps, as long as p2 keeps reading.
+Forms    log         Each process has a register with every message that it has sent, and the
+                     others deliver the new entries.  The register grows without bound.
+         handshake   p1 writes one message with a sequence number, and p2 writes the number of the
+                     last message that it delivered.  p1 waits for that before it writes the next.
+         one_bit     A handshake with an alternating bit as the sequence number.  This fails with
+                     regular registers: a read during a write may return the old message again,
+                     which then looks like a new one.
+Model    Asynchronous.  Any number of processes may crash permanently.  With
+         `memory=registers/abd_regular` the registers are themselves emulated by messages, and a
+         majority must be running.
+Cost     Per message, log takes one write and at least one read; handshake takes two of each.
+Source   The proof is from "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from typing import Any, Literal
@@ -33,25 +34,29 @@ from playground.protocol.transports import Arrived, Transmit
 Form = Literal["log", "handshake", "one_bit"]
 Kind = Literal["atomic", "regular", "safe"]
 
-LINKS: tuple[Link, ...] = ("lossy", "duplicating", "reordering")  # if there are any at all
+LINKS: tuple[Link, ...] = (
+    "lossy",
+    "duplicating",
+    "reordering",
+)  # only if the registers are emulated
 
 
 # fmt: off
-class Log(Record):    letters: tuple[tuple[Pid, Any], ...]  # to whom, and what
+class Log(Record):    letters: tuple[tuple[Pid, Any], ...]  # (recipient, message) pairs
 class Letter(Record): n: int; body: Any
 class Poll(Timer):    of: Pid
 # fmt: on
 
 
 class Process(Role):
-    """Writes all that it ever sent, and reads what others did."""
+    """A process that logs its messages in its own register, and polls the other registers."""
 
     writer: Role
     reader: Role
     others: tuple[Pid, ...]
     registers: Map[Pid, Role] = layers(register_of)
     sent: tuple[tuple[Pid, Any], ...] = ()
-    written: int = 0  # so many of them are in the register, or on their way there
+    written: int = 0  # the number of sent messages that are written or being written
     writing: bool = False
     taken: Map[Pid, int] = Map()
 
@@ -65,7 +70,7 @@ class Process(Role):
         self.write()
 
     def write(self) -> None:
-        """One write after the other, or an old one may come last."""
+        """Write the log, one write at a time, so that an older write cannot take effect last."""
         if not self.writing and self.written < len(self.sent):
             self.writing, self.written = True, len(self.sent)
             self.request("registers", self.pid, Write(Log(self.sent)))
@@ -81,7 +86,7 @@ class Process(Role):
 
     @upon(Returned, of="registers")
     def take(self, owner: Pid, value: Value | None) -> None:
-        """What is new, and for this process.  A regular register may show an older log again."""
+        """Deliver new entries for this process.  A regular register may return an older log."""
         letters, taken = value.letters if isinstance(value, Log) else (), self.taken.get(owner, 0)
         for to, body in letters[taken:]:
             if to == self.pid:
@@ -98,17 +103,17 @@ class Process(Role):
 
 
 class Sender(Role):
-    """Writes one message at a time, and waits until the receiver has taken it."""
+    """A sender that writes one message at a time, and waits for its acknowledgement."""
 
     writer: Role
     reader: Role
     receiver: Pid
-    numbers: int  # so many numbers there are, before they begin anew; 0: infinitely many
-    atomic: bool  # are the registers?
+    numbers: int  # the modulus of the sequence numbers; 0 means unbounded
+    atomic: bool  # whether the registers are atomic
     registers: Map[Pid, Role] = layers(register_of)
     waiting: tuple[Any, ...] = ()
     n: int = 0
-    open: bool = False  # the last message has not been taken yet
+    open: bool = False  # the last message is not acknowledged yet
 
     @upon(Transmit)
     def transmit(self, to: Pid, body: Any) -> None:
@@ -143,7 +148,7 @@ class Sender(Role):
 
 
 class Receiver(Role):
-    """Takes the message with the next number, and then says that it did."""
+    """A receiver that delivers the message with the next sequence number, and acknowledges it."""
 
     writer: Role
     reader: Role
@@ -190,9 +195,9 @@ def setup(
     n: int = 2,
     memory: Layers = Layers("registers/shared_registers"),
 ) -> Nodes:
-    """p1, p2, .. and the nodes that store their registers.  Only a log serves more than two."""
+    """Processes p1.. pn and the nodes that store their registers.  n > 2 needs form=log."""
     if n < 2 or (n > 2 and form != "log"):
-        raise ValueError("a channel has two ends; with logs it may have more")
+        raise ValueError("n must be 2, or at least 2 with form=log")
     clients, p = (client_of(memory, Write), client_of(memory, Read)), pids("p", n)
     if form == "log":
         others = [tuple(other for other in p if other != pid) for pid in p]
@@ -206,7 +211,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may crash, as far as the registers allow that.  One bit takes atomic ones."""
+    """Any number may crash, if the registers tolerate it.  one_bit needs atomic registers."""
     senders = [node for node in nodes if isinstance(node, Sender)]
     gives_up = ("in_order",) if any(s.numbers and not s.atomic for s in senders) else ()
     return Model(links=LINKS, crashes=len(nodes), recovery=False, gives_up=gives_up)

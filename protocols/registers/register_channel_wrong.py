@@ -1,4 +1,4 @@
-"""Register channel gone wrong."""
+"""Known bugs of the register channel."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.registers import Returned, Value, Write
@@ -7,8 +7,9 @@ from protocols.registers.register_channel import Log, Process
 
 @breaks("in_order", search="--timers 3")
 class Impatient(Process):
-    """The sender does not wait until a write is done: an older one may come last, and take back
-    what it has said since."""
+    """The sender writes only its latest message, without waiting for the previous write.  An older
+    write may take effect last and overwrite it.
+    """
 
     def write(self) -> None:
         self.request("registers", self.pid, Write(Log(self.sent[-1:])))
@@ -16,8 +17,9 @@ class Impatient(Process):
 
 @breaks("in_order", search="--set kind=regular --timers 3")
 class Forgetful(Process):
-    """The receiver believes that a log only grows.  A regular register may show the new one and
-    then the old one, and what is in between arrives twice."""
+    """The receiver assumes that a log only grows.  A regular register may return the new log and
+    then the old one, so the entries in between are delivered twice.
+    """
 
     @upon(Returned, of="registers")
     def take(self, owner: Pid, value: Value | None) -> None:

@@ -1,25 +1,24 @@
-"""Shared memory: a register that never fails, which many processes read and write.
+"""Shared memory: safe, regular and atomic registers that never fail.
 
-It is what the other registers of this family only simulate with messages.  How good it is depends
-on what a read may return that overlaps a write:
+The other protocols of this family emulate such a register with messages.  The three kinds differ in
+what a read may return if it overlaps a write:
 
-    atomic   the old value or the new one; and once a read has returned the new one, so do all later
-             ones
-    regular  the old value or the new one, each time anew
-    safe     anything that a register can hold
+    atomic   the old value or the new one; once a read has returned the new value, so do all later
+             reads (linearizability)
+    regular  the old value or the new one, independently for each read
+    safe     any value that the register can hold
 
-Promise  A read that overlaps no write returns what was written last.  With kind "regular" or
-         "atomic" more is promised, as above.  It is wait-free: every operation ends after a few
-         steps of its process, even if all others have crashed.
-Model    Asynchronous: an access takes any time.  Any number of processes crash, for good.  The
-         memory does not.  Nobody lies.
-Why      An atomic register reacts to a whole operation at once, and that is the moment at which it
-         takes effect.  Another one reacts to the beginning and to the end of a write; whoever reads
-         in between gets any of the values that are possible, by a `Show` that you choose.
-Roles    R is the register; w1, w2, .. write it, and r1, r2, .. read it.  A process that crashes in
-         the middle of a write never ends it, so all later reads overlap it.
-Cost     No message at all.  A read is one access, and so is a write; a write that takes time is
-         two.
+Promise  A read that overlaps no write returns the last value written.  The kinds "regular" and
+         "atomic" add the guarantees above.  The register is wait-free: every operation completes in
+         a few steps of its own process, even if all others have crashed.
+Model    Asynchronous: an access may take any length of time.  Any number of processes may crash
+         permanently, but the memory does not.  No Byzantine faults.
+Why      An atomic register handles a whole operation in one step, which is its linearization point.
+         The other kinds handle the start and the end of a write separately.  A read in between may
+         return any permitted value, which you select with `Show`.
+Roles    R is the register, w1, w2, .. are writers, and r1, r2, .. are readers.  A process that
+         crashes during a write never completes it, so all later reads overlap that write.
+Cost     No messages.  A read or an atomic write is one access; a non-atomic write is two.
 Source   Lamport, "On interprocess communication" (1986); "Fault-Tolerant Distributed Services and
          Paxos" (lecture, INF346, 2015).
 """
@@ -48,16 +47,16 @@ class Show(Choice):     value: Value | None; to: Pid; n: int
 
 
 class Register(Memory):
-    """Holds one value, and those that are being written."""
+    """A register with its current value and the writes in progress."""
 
     kind: Kind
-    values: tuple[Value | None, ...]  # all that it can hold, as far as a safe read may tell
+    values: tuple[Value | None, ...]  # the values that a read of a safe register may return
     value: Value | None = None
-    writing: Map[tuple[Pid, int], Value] = Map()  # by writer and number: it may have given one up
+    writing: Map[tuple[Pid, int], Value] = Map()  # by writer and number; some may be abandoned
 
     @upon(Store)
     def begin(self, src: Pid, n: int, value: Value) -> None:
-        """An atomic register has written it now; another one begins to."""
+        """Complete the write if the register is atomic; otherwise start it."""
         if self.kind == "atomic":
             self.value = value
             self.send(Stored(n, value), to=src)
@@ -67,7 +66,7 @@ class Register(Memory):
 
     @upon(Finish)
     def finish(self, src: Pid, n: int) -> None:
-        """From now on everybody reads it."""
+        """Complete the write, so that later reads return its value."""
         if (src, n) in self.writing:
             self.value = self.writing[src, n]
             self.writing = self.writing.without((src, n))
@@ -75,7 +74,7 @@ class Register(Memory):
 
     @upon(Load)
     def load(self, src: Pid, n: int) -> None:
-        """If somebody is writing, it is open what is read."""
+        """Return the value.  During a write, offer a choice of all permitted values."""
         if self.writing:
             self.choose(*(Show(value, src, n) for value in self.possible()))
         else:
@@ -97,21 +96,22 @@ class Register(Memory):
 
 
 class Client(Role):
-    """Does one thing at a time.  If it is asked for another one, it gives up what it has begun, and
-    ignores the answer to that."""
+    """A client with one operation at a time.  A new operation abandons the pending one, whose reply
+    is ignored.
+    """
 
     register: Pid
     busy: bool = False
     given_up: int = 0
 
     def begin(self) -> int:
-        """The number of the operation that begins."""
+        """Start an operation and return its number."""
         self.given_up += self.busy
         self.busy = True
         return self.given_up
 
     def ends(self, src: Pid, n: int) -> bool:
-        """Is this the answer that it waits for?  Only the register knows what is in it."""
+        """Return whether this is the register's reply to the pending operation."""
         return self.busy and (src, n) == (self.register, self.given_up)
 
     def __pane__(self) -> Pane:
@@ -125,7 +125,7 @@ class Writer(Client):
 
     @upon(Begun)
     def go_on(self, src: Pid, n: int) -> None:
-        """A write that was given up still has to end, or no later read could trust the register."""
+        """Complete the write even if it was abandoned, or all later reads would overlap it."""
         self.send(Finish(n), to=src)
 
     @upon(Stored)
@@ -162,7 +162,7 @@ def setup(
     readers: int = 2,
     values: tuple[Value | None, ...] = (None, "A", "B"),
 ) -> Nodes:
-    """The register R, writers w1.. and readers r1..; `values` are all that a safe one may show."""
+    """The register R, writers w1.. and readers r1..; a safe register may return any of `values`."""
     if writers < 1 or readers < 0:
         raise ValueError("a register needs at least one writer")
     w = [Writer(pid, "R") for pid in pids("w", writers)]
@@ -170,7 +170,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number of processes may crash.  What is promised depends on the register."""
+    """Any number of processes may crash.  The guarantees depend on the kind of register."""
     [kind] = {node.kind for node in nodes if isinstance(node, Register)}
     gives_up = {"atomic": (), "regular": ("atomic",), "safe": ("atomic", "regular")}[kind]
     return Model(crashes=len(nodes), recovery=False, gives_up=gives_up)
@@ -188,6 +188,6 @@ answered = registers.answered
 
 @showpiece(("w1", Write("A")), ("r1", Read()))
 def overlap(system: System) -> Verdict:
-    """A read and a write are under way at the same time, so it is open what the read returns."""
+    """A read overlaps a write, so more than one result is possible."""
     clients = system.up(Writer), system.up(Reader)
     return all(any(client.busy for client in those) for those in clients)

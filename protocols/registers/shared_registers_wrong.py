@@ -1,4 +1,4 @@
-"""Shared memory gone wrong."""
+"""Known bugs of shared-memory clients."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.registers import Value, Write, Written
@@ -7,7 +7,7 @@ from protocols.registers.shared_registers import Begun, Reader, Stored, Writer
 
 @breaks("safe", "regular", search="--set kind=regular --ask 'w1 Write value=A' --ask 'r1 Read'")
 class Hasty(Writer):
-    """The writer takes its write for done as soon as it has begun."""
+    """The writer reports its write as complete as soon as it has started."""
 
     value: Value = ""
 
@@ -25,13 +25,12 @@ class Hasty(Writer):
 
     @upon(Stored)
     def written(self, src: Pid, n: int, value: Value) -> None:
-        """It has said so already."""
+        """Ignore the acknowledgement, since the write was already reported as complete."""
 
 
 @breaks("atomic", search="--ask 'w1 Write value=A' --ask 'r1 Read' --ask 'r1 Read'")
 class TakesAnyAnswer(Reader):
-    """A reader that is asked again takes the answer to its first question for that to the second
-    one."""
+    """A reader that starts a second read mistakes the reply to the first for its result."""
 
     def ends(self, src: Pid, n: int) -> bool:
         return self.busy

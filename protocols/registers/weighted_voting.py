@@ -1,15 +1,17 @@
-"""Weighted voting: some servers count more than others, and reading may be cheaper than writing.
+"""Weighted voting: a replicated register with weighted read and write quorums.
 
-Promise  A read returns the last value that was written before it, or one that is being written: the
-         register is regular.  A quorum for reading needs r votes, one for writing w.  Whoever has
-         its quorum within reach is served.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  Any number of nodes crash, and
-         come back with what they wrote to disk; whoever lacks a quorum waits.  Nobody lies.
-Why      r + w is more than all votes, so a reader always asks a server that knows the last write.
-         Two w are more than all votes, so that two writers don't miss each other.
-Roles    w1, w2, .. write; r1, r2, .. read; S1, S2, .. store, each with so many votes.
-Cost     For n servers, a read takes 2n messages and 2 delays, a write 4n and 4 delays; with one
-         vote for reading, any server alone can answer.
+Promise  The register is regular: a read returns the value of the last completed write or of a
+         concurrent write.  A read quorum needs r votes, and a write quorum needs w.  Every client
+         that can reach its quorum is served.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Any number of
+         nodes may crash, and recover with their stable storage; a client without a quorum waits.
+         No Byzantine faults.
+Why      r + w exceeds the total number of votes, so every read quorum includes a server with the
+         last write.  2w also exceeds the total, so any two write quorums intersect.
+Roles    w1, w2, .. are writers, and r1, r2, .. are readers.  S1, S2, .. are servers, each with its
+         own number of votes.
+Cost     With n servers, a read takes 2n messages and 2 delays, and a write 4n messages and 4
+         delays.  With r = 1, any single server can answer a read.
 Source   Gifford, "Weighted Voting for Replicated Data" (1979), without its transactions.
 """
 
@@ -28,7 +30,7 @@ Votes = Map[Pid, int]
 
 
 class Client(Role):
-    """Counts votes, and not servers."""
+    """A client whose quorums count votes instead of servers."""
 
     votes: Votes
     r: int
@@ -36,15 +38,15 @@ class Client(Role):
     incarnation: int = stable(0)
     count: int = 0
     phase: Phase = "idle"
-    nonce: Nonce = (0, 0)  # of the last operation
+    nonce: Nonce = (0, 0)  # identifies the last operation
     answers: Map[Pid, Pair] = Map()
 
     def recover(self) -> None:
-        """No answer to a question of the last life is for this one."""
+        """Start a new incarnation, so that replies to earlier operations are ignored."""
         self.incarnation += 1
 
     def begin(self) -> None:
-        """Find out what the last write was."""
+        """Query the servers for the latest write."""
         self.count += 1
         self.nonce, self.answers = (self.incarnation, self.count), Map()
         self.phase = "asking"
@@ -58,7 +60,7 @@ class Client(Role):
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
-        """r votes know what was written last."""
+        """With r votes, select the value with the highest timestamp."""
         if self.phase != "asking" or r != self.nonce:
             return
         self.answers |= {src: (t, v)}
@@ -74,7 +76,7 @@ class Client(Role):
         return sum(self.votes.get(pid, 0) for pid in servers)
 
     def found(self, newest: Pair) -> None:
-        """Go on from there."""
+        """Continue the operation with the newest pair in the read quorum."""
 
     def __pane__(self) -> Pane:
         return Pane(
@@ -86,11 +88,11 @@ class Client(Role):
 
 
 class Writer(Client):
-    """Stores something newer."""
+    """A writer that uses a timestamp higher than any in its read quorum."""
 
     t: int = stable(0)  # the last number that it used
     value: Value | None = None
-    pair: Pair = (ZERO, None)  # what it stores
+    pair: Pair = (ZERO, None)  # the timestamp and value being written
     acks: frozenset[Pid] = frozenset()
 
     @upon(Write)
@@ -99,7 +101,7 @@ class Writer(Client):
         self.begin()
 
     def found(self, newest: Pair) -> None:
-        """A new timestamp, on disk before anybody sees it."""
+        """Persist a new, higher timestamp, and start storing the value."""
         self.t = max(newest[0][0], self.t) + 1
         self.pair, self.acks = ((self.t, self.pid), self.value), frozenset()
         self.phase = "storing"
@@ -107,7 +109,7 @@ class Writer(Client):
 
     @upon(Again)
     def tell(self) -> None:
-        """Ask, or store, whatever has no answer yet."""
+        """Send this phase's request to every server that has not replied."""
         super().ask()
         if self.phase == "storing":
             t, v = self.pair
@@ -116,7 +118,7 @@ class Writer(Client):
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Done, as soon as w votes store it."""
+        """Complete the write once servers with w votes have acknowledged it."""
         if self.phase != "storing" or t != self.pair[0]:
             return
         self.acks |= {src}
@@ -136,7 +138,7 @@ class Writer(Client):
 
 
 class Reader(Client):
-    """Returns the newest of what r votes know."""
+    """A reader that returns the newest value in a quorum of r votes."""
 
     @upon(Read)
     def read(self) -> None:
@@ -151,14 +153,15 @@ class Reader(Client):
 def setup(
     votes: tuple[int, ...] = (1, 1, 1), r: int = 0, w: int = 0, writers: int = 1, readers: int = 1
 ) -> Nodes:
-    """Servers S1.. with these votes, writers w1.., and readers r1..; r and w are majorities unless
-    you say otherwise."""
+    """Servers S1.. with the given `votes`, writers w1.. and readers r1..; r and w default to a
+    majority of the votes.
+    """
     if not votes or min(votes) < 0 or writers < 1 or readers < 0:
         raise ValueError("a register needs at least one server with a vote, and one writer")
     held = Map(zip(pids("S", len(votes)), votes, strict=True))
     r, w = (given or sum(votes) // 2 + 1 for given in (r, w))
     if not r + w > sum(votes) < 2 * w:
-        raise ValueError("r + w and 2w must be more than all votes, so that quorums meet")
+        raise ValueError("r + w and 2w must exceed the total votes, so that quorums intersect")
     return [
         *(Writer(pid, held, r, w) for pid in pids("w", writers)),
         *map(Server, held),
@@ -167,8 +170,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number of nodes may be down.  A reader does not write back, so the register is not
-    atomic."""
+    """Any number of nodes may be down.  Without a write-back, the register is not atomic."""
     return Model(
         links=("lossy", "duplicating", "reordering"), crashes=len(nodes), gives_up=("atomic",)
     )
@@ -184,7 +186,7 @@ safe = registers.safe
 t_monotone = abd.t_monotone
 
 
-@eventually("RG.L1", lasting=False)
+@eventually("RG.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every operation of a client that is up has returned."""
+    """Every operation of a running client has returned."""
     return all(client.phase == "idle" for client in system.up(Client))

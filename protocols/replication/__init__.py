@@ -1,10 +1,11 @@
-"""Replication: servers that write the same log, so that each of them could serve alone.
+"""Replication: servers that keep identical logs, so that any of them can take over.
 
-primary_backup needs to know who is dead, and paxos_primary asks Paxos for that. multi_paxos decides
-each slot, reconfiguration changes who decides, and with a master_lease reads are cheap.
-viewstamped_replication and raft get the same from other rules, and raft_lease reads as cheaply. On
-any of these logs stands a state_machine.
+primary_backup needs a perfect failure detector, and paxos_primary uses Paxos to choose the primary
+instead. multi_paxos runs consensus for each slot, reconfiguration changes the set of acceptors, and
+master_lease makes reads local. viewstamped_replication and raft give the same guarantees with
+different rules, and raft_lease adds local reads to Raft. A replicated state_machine runs on any of
+these logs.
 
-raft_snapshots adds log compaction to Raft, and raft_joint adds arbitrary membership changes.
-zab, the log of ZooKeeper, also preserves the order in which each primary broadcasts.
+raft_snapshots adds log compaction to Raft, and raft_joint adds arbitrary membership changes. zab,
+the log of ZooKeeper, also preserves the order in which each primary broadcasts.
 """

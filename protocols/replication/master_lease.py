@@ -1,19 +1,19 @@
-"""Master lease: a leader that nobody may replace for a while, so it can answer reads alone.
+"""Master lease: Multi-Paxos with a leader lease for local, linearizable reads.
 
-Promise  Multi-Paxos, and at most one server owns the master lease at any time.  What it reads from
-         its own copy is as new as if it had asked a majority.
-Model    That of Multi-Paxos for the log.  For reads, the clocks of all servers run at a rate of 1,
-         give or take `rho`; their times need not agree.
-Why      Each server promises its leader to refuse the READ of anybody else for a term.  A new
-         leader needs a majority, and one of these has promised.  So as long as a majority keeps its
-         word there is no new leader, and nothing is committed that the master does not know.  The
-         master counts the term from when it asked, and shorter by how far clocks may differ.  The
-         others count from when they promised, which is later.
-Roles    As in Multi-Paxos.  `Confirm` asks a server how far a reader has to go, and the master
-         answers at once.  `RenewNow` asks for new promises in time.
-Cost     A read costs nothing but its own request and reply: 2 messages, 2 delays.  To keep the
-         lease takes 2(n-1) messages in each half term.  After the crash of a master everybody waits
-         for the rest of the term.
+Promise  The guarantees of Multi-Paxos hold, and at most one server holds the master lease at any
+         time.  There are no stale reads: a local read at the master is as fresh as a quorum read.
+Model    The log needs only the model of Multi-Paxos.  Reads also need bounded clock drift: every
+         clock runs at a rate between 1 - `rho` and 1 + `rho`.  Clocks need not be synchronized.
+Why      Each server promises its leader to reject every other server's READ for one lease term.  A
+         new leader needs a majority, which includes a server that has promised.  So while a
+         majority's promises last, there is no new leader, and nothing is committed without the
+         master.  The master measures the term from when it sent its request, and shortens it to
+         allow for drift.  The other servers measure it from when they promised, which is later.
+Roles    As in Multi-Paxos.  `Confirm` asks a server for the read index, and the master answers at
+         once.  `RenewNow` renews the lease before it expires.
+Cost     A read costs only its request and reply: 2 messages, 2 delays.  Renewing the lease takes
+         2(n-1) messages every half term.  After the master crashes, all servers wait for the rest
+         of the term.
 Source   Gray and Cheriton, "Leases" (1989); Chandra, Griesemer and Redstone, "Paxos Made Live"
          (2007), section 5.2; Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke
          University).
@@ -40,63 +40,62 @@ class RenewNow(Timer):    pass
 
 
 class Server(multi_paxos.Server):
-    """A server of Multi-Paxos that promises its leader some time, and uses the time that it has."""
+    """A Multi-Paxos server that grants a lease to its leader, and holds one when it leads."""
 
     term: Instant = field(kw_only=True)
     rho: Fraction = field(kw_only=True)
-    master: Pid | None = None  # to whom it has promised
-    until: Deadline = Instant(0)  # how long it refuses all others
-    leases: Map[Pid, Deadline] = Map()  # how long each of the others refuses all others
-    old: Slot = 0  # up to this slot others have begun the log
+    master: Pid | None = None  # the server to which it has granted the lease
+    until: Deadline = Instant(0)  # it rejects all other leaders until this time
+    leases: Map[Pid, Deadline] = Map()  # when each server's promise expires
+    old: Slot = 0  # the last slot inherited from earlier leaders
 
     def recover(self) -> None:
-        """It has forgotten what it has promised: refuse everybody, as long as any promise lasts."""
+        """Reject all leaders for a full term, since any earlier promise is forgotten."""
         self.until = self.local_time() + self.term
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
-        """Keep your promise, also if it is you who wants to lead."""
+        """While the lease lasts, reject phase 1 from every server but the master, even itself."""
         if src != self.master and self.local_time() < self.until:
             self.send(Abort(ballot, self.promised), to=src)
         else:
             super().read(src, ballot, start)
 
     def finish_old_slots(self) -> None:
-        """Now you lead: ask for the lease."""
+        """Complete the inherited slots, then request the lease."""
         super().finish_old_slots()
         self.old, self.leases = self.next_slot() - 1, Map()
         self.renew()
 
     @upon(RenewNow)
     def renew(self) -> None:
-        """Ask for a promise, and again well before it is over."""
+        """Request the lease, and schedule its renewal after half a term."""
         if self.phase == "leading":
             self.send(Renew(self.ballot, self.local_time()), to=self.servers)
             self.set_timer(RenewNow(), after=self.term / 2)
 
     @upon(Renew)
     def promise(self, src: Pid, ballot: Ballot, asked: Moment) -> None:
-        """Whoever is obeyed may also have some time."""
+        """Grant the lease for one term to the leader of the promised ballot."""
         if ballot == self.promised:
             self.master, self.until = src, self.local_time() + self.term
             self.send(Promise(ballot, asked), to=src)
 
     @upon(Promise)
     def extend(self, src: Pid, ballot: Ballot, asked: Moment) -> None:
-        """It counts from when you asked.  The others began to count later, maybe by faster
-        clocks."""
+        """Record the promise.  Its term runs from the request, and is shortened for clock drift."""
         if ballot == self.ballot:
             expiry = asked + self.term * (1 - self.rho) / (1 + self.rho)
             self.leases |= {src: max(expiry, self.leases.get(src, expiry))}
 
     def owns_at(self, now: Instant) -> bool:
-        """Does a majority refuse all others?"""
+        """Return whether this server leads with unexpired promises from a majority."""
         promised = sum(now < expiry for expiry in self.leases.values())
         return self.phase == "leading" and promised >= majority(self.servers)
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:
-        """The master knows all that is committed, once it has seen to what others had begun."""
+        """Answer at once if this server holds the lease and has learned all inherited slots."""
         if self.owns_at(self.local_time()) and self.done >= self.old:
             self.output(Confirmed(number, self.done))
 
@@ -118,15 +117,15 @@ def setup(
     rho: Fraction = Fraction(0),
     patience: Instant = Instant(8),
 ) -> Nodes:
-    """Servers p1.. over a detector that names a leader."""
+    """Servers p1.. pn over the leader detector `omega`, with leases that last for `term`."""
     if n < 1 or min(term, patience) <= 0 or not 0 <= rho < 1:
-        raise ValueError("a lease needs a server, a term, and clocks that go on")
+        raise ValueError("n must be at least 1, term and patience positive, and 0 <= rho < 1")
     p = tuple(omega)
     return [Server(pid, p, 0, patience, omega[pid], term=term, rho=rho) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """As Multi-Paxos, with clocks that drift no more than the servers allow for."""
+    """The model of Multi-Paxos, with clock drift bounded by `rho`."""
     rho = next(node.rho for node in nodes if isinstance(node, Server))
     links = multi_paxos.model(nodes).links
     return Model(timing="timed", links=links, crashes=(len(nodes) - 1) // 2, drift=rho)
@@ -147,15 +146,15 @@ fresh = logs.fresh.known_as("ML.S2", needs=TRUST | {"drift"})
 logs_by_slot = multi_paxos.logs_by_slot
 
 
-@always("ML.S1", needs=TRUST | {"drift"})
+@always("ML.S1", needs=TRUST | {"drift"}, label="Lease exclusivity")
 def one_master(system: System) -> Verdict:
-    """At most one server owns the lease at any time."""
+    """At most one server holds the lease at any time."""
     owners = [s.pid for s in system.up(Server) if s.owns_at(system.local_time(s.pid))]
-    return len(owners) <= 1 or Clash(f"{' and '.join(owners)} both own the master lease")
+    return len(owners) <= 1 or Clash(f"{' and '.join(owners)} both hold the master lease")
 
 
 @picture()
 def lease(system: System) -> Table:
-    """Who believes that it has the lease, by its own clock."""
+    """The servers that hold the lease according to their own clocks."""
     owners = [s.pid for s in system.up(Server) if s.owns_at(system.local_time(s.pid))]
     return lease_table(system, [s.pid for s in system.all(Server)], owners)

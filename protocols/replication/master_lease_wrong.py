@@ -1,4 +1,4 @@
-"""Master lease gone wrong: promises that are forgotten, or read for more than they say."""
+"""Known bugs of the master lease: promises that are forgotten or overestimated."""
 
 from playground.protocol import Moment, Pid, breaks, upon
 from playground.protocol.logs import Confirm, Confirmed, Slot
@@ -9,8 +9,7 @@ from protocols.replication.multi_paxos import Ballot, Read
 
 @breaks("ML.S1", search="ml_reboot_forget --until 2 --ask 'p3 Appoint who=p3' --horizon 1")
 class NoRebootWait(Server):
-    """A server that comes back from a crash does not know any more whom it has promised to, and
-    helps to elect somebody else."""
+    """A recovered server forgets the lease that it granted, and helps to elect another leader."""
 
     def recover(self) -> None:
         pass
@@ -18,7 +17,9 @@ class NoRebootWait(Server):
 
 @breaks("ML.S1", search="ml_own_read --until 1 --ask 'p2 Appoint who=p2' --horizon 1")
 class FreeToLead(Server):
-    """A server that wants to lead obeys its own READ, though it has promised to refuse it."""
+    """A server that wants to lead accepts its own READ, although it has granted the lease to
+    another.
+    """
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
@@ -30,7 +31,9 @@ class FreeToLead(Server):
 
 @breaks("ML.S1", search="ml_from_receipt --until 1 --ask 'p3 Appoint who=p3' --horizon 6")
 class TermFromReceipt(Server):
-    """The master counts the term from when a promise arrives.  The other one has begun earlier."""
+    """The master measures the term from when a promise arrives, although the sender started its
+    term earlier.
+    """
 
     @upon(Promise)
     def extend(self, src: Pid, ballot: Ballot, asked: Moment) -> None:
@@ -39,8 +42,9 @@ class TermFromReceipt(Server):
 
 @breaks("ML.S2", search="ml_read_early --until 2")
 class ReadEarly(Server):
-    """A new master reads before it has seen to what others had begun.  Some of that was committed,
-    and it does not know it yet."""
+    """A new master serves reads before it has completed the inherited slots.  It may miss a command
+    that is already committed.
+    """
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:

@@ -1,28 +1,28 @@
-"""Multi-Paxos: a log of commands, and one leader that needs no permission for each of them.
+"""Multi-Paxos: a replicated log with a stable leader that runs phase 1 once for all slots.
 
-Promise  All servers write the same commands to the same slots, and each of them learns the slots in
-         order.  A slot that is decided stays so, whoever leads and whoever crashes.  It is not
-         promised that a command is committed only once: one that is submitted again, or passed on
-         to a new leader, may get two slots.
-Model    Asynchronous.  Messages are lost, delayed, reordered and duplicated.  Servers crash, and
-         come back with what they wrote to disk.  Nobody lies.  For progress, a majority has to be
-         up, and Omega has to name one leader that is.
-Why      Every slot is an instance of consensus.  Its first phase (READ, GATHER) does not speak of
-         commands, so one READ serves for all slots at once, those to come included.  What a new
-         leader hears of may be chosen already, so it imposes that again.  Where it hears of
-         nothing below the last slot in use, nothing is chosen: such a hole gets a no-op, as nobody
-         can go on before it is filled.
-Roles    p1, p2, .. accept, learn, and follow whom `omega` names: you say who that is, unless you
-         put a detector there.  `Submit` gives a server a command, which it passes on to the leader.
-         `Retry` repeats what got no answer; if a ballot was refused, the leader bids higher.
-Limits   An idle leader does not notice a higher ballot.  If it missed what a rival committed, it
-         catches up with the next command.
-Cost     For each command 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader
-         knows, and 1 disk write at each server.  A change of leader takes 2(n-1) messages and 2
-         delays, and 3(n-1) messages for each slot that was still open.
-Source   Lamport, "The Part-Time Parliament" (1998) and "Paxos Made Simple" (2001), section 3;
-         "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015), whose names the
-         messages have.
+Promise  All servers commit the same commands in the same slots, in slot order.  A decided slot
+         survives leader changes and crashes.  A command may be committed more than once: if it is
+         resubmitted or forwarded to a new leader, it can occupy two slots.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Servers crash and
+         recover with their stable storage.  No Byzantine faults.  Progress needs a running
+         majority, and Omega must name one running leader.
+Why      Each slot is an instance of consensus.  Phase 1 (READ and GATHER, or prepare and promise)
+         does not mention a command, so one READ covers all slots, including future ones.  A value
+         reported to a new leader may already be chosen, so the leader proposes it again in phase 2
+         (IMPOSE and ACK).  If no value is reported for a slot below the last one in use, none is
+         chosen there.  The leader fills this gap with a no-op, because it blocks all later slots.
+Roles    p1, p2, .. are acceptors and learners, and follow the leader that `omega` names.  You
+         appoint the leader, unless you configure a detector for leader election.  `Submit` gives a
+         server a command, which it forwards to the leader.  `Retry` retransmits unanswered
+         messages, or starts a higher ballot after a rejection.
+Limits   An idle leader does not notice a higher ballot.  If it missed a rival's commits, it catches
+         up with the next command.
+Cost     Per command: 3(n-1) messages, or 2(n-1) without DECIDE; 2 delays until the leader learns
+         the decision; and 1 disk write at each server.  A leader change takes 2(n-1) messages and 2
+         delays, plus 3(n-1) messages for each undecided slot.
+Source   Lamport, "The Part-Time Parliament" (1998) and "Paxos Made Simple" (2001), section 3.  The
+         message names are from "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346,
+         2015).
 """
 
 from typing import Annotated, Literal
@@ -46,7 +46,7 @@ from playground.protocol.pictures import Table, picture
 from playground.protocol.roles import stack
 
 Round = Annotated[int, ranked]
-Ballot = tuple[Round, Pid]  # ordered, and no two leaders share one
+Ballot = tuple[Round, Pid]  # totally ordered, and unique to one leader
 Vote = tuple[Ballot, Command]
 Phase = Literal["following", "reading", "leading"]
 
@@ -67,53 +67,53 @@ class Retry(Timer):                      pass
 
 
 class Server(Role):
-    """Accepts and learns; and leads, if Omega says so."""
+    """An acceptor and learner, and also the proposer while Omega names it."""
 
     servers: tuple[Pid, ...]
-    window: int  # how many slots may be open at once; 0: any number
-    patience: Instant  # how long to wait for answers, where there is time
+    window: int  # the maximum number of undecided slots; 0 means no limit
+    patience: Instant  # the retry timeout, in timed models
     omega: Role = layer()
-    round: Round = stable(0)  # the highest that it used or heard of
+    round: Round = stable(0)  # the highest round used or seen
     promised: Ballot = stable(NONE)  # for all slots
-    votes: Map[Slot, Vote] = stable(Map())  # what it accepted last
-    log: Map[Slot, Command] = Map()  # what is decided, as far as it knows
-    done: Slot = 0  # so many slots are passed on to the layer above
+    votes: Map[Slot, Vote] = stable(Map())  # the last accepted proposal per slot
+    log: Map[Slot, Command] = Map()  # the decisions learned so far
+    done: Slot = 0  # the last slot output to the layer above
     leader: Pid | None = None
     phase: Phase = "following"
     ballot: Ballot = NONE
     gathered: Map[Pid, Map[Slot, Vote]] = Map()
-    imposed: Map[Slot, Command] = Map()  # and not decided yet
+    imposed: Map[Slot, Command] = Map()  # proposed but not yet decided
     acks: Map[Slot, frozenset[Pid]] = Map()
-    waiting: tuple[Command, ...] = ()  # for a slot
+    waiting: tuple[Command, ...] = ()  # commands that wait for a slot
 
     def others(self) -> list[Pid]:
         return [pid for pid in self.servers if pid != self.pid]
 
     def acceptors(self, slot: Slot) -> tuple[Pid, ...]:
-        """Those whose votes count there: here always all."""
+        """Return the acceptors of a slot: all servers, since the configuration is fixed."""
         return self.servers
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """Whoever does not lead passes it on."""
+        """Propose the command if this server leads; otherwise forward it to the leader."""
         self.queue(command)
         self.serve()
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
-        """Somebody believes that we lead; if we do not yet, the command has to wait."""
+        """Queue a forwarded command, and propose it once this server leads."""
         self.queue(command)
         if self.phase == "leading":
             self.serve()
 
     def queue(self, command: Command) -> None:
-        """What is under way already needs no second slot."""
+        """Queue a command unless it is already queued or proposed."""
         imposed = self.phase == "leading" and command in self.imposed.values()
         if not imposed and command not in self.waiting:
             self.waiting += (command,)
 
     def serve(self) -> None:
-        """Give each command that waits a slot of its own, or pass it on to the leader."""
+        """Propose each queued command in its own slot, or forward it to the leader."""
         if self.phase == "leading":
             for command in self.waiting:
                 if not self.is_full():
@@ -131,7 +131,7 @@ class Server(Role):
 
     @upon(Leader)
     def follow(self, who: Pid) -> None:
-        """Omega has changed its mind."""
+        """Follow the leader that Omega names, or start phase 1 if it names this server."""
         self.leader, self.phase = who, "following"
         if who == self.pid:
             self.lead()
@@ -139,7 +139,7 @@ class Server(Role):
             self.serve()
 
     def lead(self) -> None:
-        """Ask everybody to obey no older leader in any slot, and to say what it has accepted."""
+        """Phase 1a: ask all acceptors to reject lower ballots and to report their votes."""
         self.round += 1
         self.ballot = (self.round, self.pid)
         self.phase, self.gathered = "reading", Map()
@@ -149,7 +149,7 @@ class Server(Role):
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
-        """One promise for all slots, those to come included."""
+        """Phase 1b: promise the ballot for all slots, including future ones, and report votes."""
         if ballot >= self.promised:
             self.promised = ballot
             votes = Map((slot, vote) for slot, vote in self.votes.items() if slot >= start)
@@ -159,7 +159,7 @@ class Server(Role):
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, votes: Map[Slot, Vote]) -> None:
-        """With the promises of a majority, finish what others have begun, and then lead."""
+        """With promises from a majority, complete the earlier leaders' slots and start leading."""
         if ballot != self.ballot or self.phase != "reading":
             return
         self.gathered |= {src: votes}
@@ -170,8 +170,10 @@ class Server(Role):
             self.serve()
 
     def finish_old_slots(self) -> None:
-        """Impose again what may be chosen: of each slot, the command of the highest ballot.  Where
-        nobody has accepted anything, nothing is chosen: fill the hole with a no-op."""
+        """Propose each slot's highest-ballot command again, since it may be chosen.
+
+        If no vote was reported for a slot, nothing is chosen there: fill the gap with a no-op.
+        """
         newest = self.newest_votes()
         for slot in range(self.done + 1, max(newest, default=0) + 1):
             _, command = newest.get(slot, (NONE, None))
@@ -192,7 +194,7 @@ class Server(Role):
 
     @upon(Impose)
     def accept(self, src: Pid, ballot: Ballot, slot: Slot, command: Command) -> None:
-        """Accept it, unless a newer leader has a promise."""
+        """Phase 2b: accept the proposal unless a higher ballot has been promised."""
         if ballot >= self.promised:
             self.promised = ballot
             self.votes |= {slot: (ballot, command)}
@@ -202,7 +204,7 @@ class Server(Role):
 
     @upon(Ack)
     def count(self, src: Pid, ballot: Ballot, slot: Slot) -> None:
-        """When a majority has accepted it in this ballot, the slot is decided: tell everybody."""
+        """Broadcast the decision once a majority has accepted the proposal in this ballot."""
         if ballot != self.ballot or self.phase != "leading" or slot not in self.imposed:
             return
         self.acks |= {slot: self.acks[slot] | {src}}
@@ -213,7 +215,7 @@ class Server(Role):
 
     @upon(Decide)
     def learn(self, src: Pid, slot: Slot, command: Command) -> None:
-        """Pass on all slots up to the first gap.  If there is one, ask who has shown it to you."""
+        """Output the decided slots up to the first gap, and ask the sender for the missing slot."""
         self.log |= {slot: command}
         while self.done + 1 in self.log:
             self.done += 1
@@ -229,8 +231,9 @@ class Server(Role):
 
     @upon(Abort)
     def step_down(self, src: Pid, ballot: Ballot, seen: Ballot) -> None:
-        """There is a newer leader, to whom you pass on what is not decided yet.  If Omega still
-        names you, keep it, and bid higher when it is time."""
+        """Step down for a higher ballot, and forward undecided commands to the new leader.  If
+        Omega still names this server, keep them for a higher ballot at the next `Retry`.
+        """
         if ballot == self.ballot:
             self.round = max(self.round, seen[0])
             self.phase = "following"
@@ -238,7 +241,7 @@ class Server(Role):
             self.serve()
 
     def undecided(self) -> list[Command]:
-        """The commands that it has imposed, as far as it does not know that they are chosen."""
+        """Return the commands that this server has proposed and does not know to be chosen."""
         return [c for slot, c in self.imposed.items() if c not in (None, self.log.get(slot))]
 
     def is_caught_up(self, slot: Slot) -> bool:
@@ -247,7 +250,7 @@ class Server(Role):
 
     @upon(Retry)
     def retry(self) -> None:
-        """As long as you are to lead: bid again if you were refused, else repeat yourself."""
+        """While Omega names this server, start a higher ballot if rejected, or else retransmit."""
         if self.leader == self.pid:
             if self.phase == "following":
                 self.lead()
@@ -256,8 +259,7 @@ class Server(Role):
             self.set_timer(Retry(), after=self.patience)
 
     def repeat(self) -> None:
-        """Say again what got no answer; and the last decision, which shows the others whether they
-        have missed any."""
+        """Retransmit unanswered messages, and the last decision so that followers detect gaps."""
         if self.phase == "reading":
             self.send(Read(self.ballot, self.done + 1), to=set(self.servers) - set(self.gathered))
         for slot, command in self.imposed.items():
@@ -292,10 +294,10 @@ class Server(Role):
 
 
 class Founder(Server):
-    """Owns the lowest ballot of all, below which nothing can have been accepted."""
+    """The owner of the lowest ballot, below which nothing can have been accepted."""
 
     def lead(self) -> None:
-        """So that ballot needs no READ; every later one does."""
+        """Skip phase 1 in the lowest ballot; run it in every later one."""
         if self.round:
             super().lead()
         else:
@@ -324,12 +326,13 @@ def setup(
     patience: Instant = Instant(20),
     skip_first_read: bool = False,
 ) -> Nodes:
-    """Servers p1.. over a detector that names a leader, which opens at most `window` slots at once,
-    or as many as it likes.  With `skip_first_read`, p1 imposes at once in its first ballot."""
+    """Servers p1.. pn over the leader detector `omega`.  A leader has at most `window` undecided
+    slots; 0 means no limit.  With `skip_first_read`, p1 skips phase 1 in its first ballot.
+    """
     if patience < 0:
         raise ValueError("patience must not be negative")
     if n < 1 or window < 0:
-        raise ValueError("a log needs at least one server, and a window of 0 or more slots")
+        raise ValueError("n must be at least 1, and window at least 0")
     p = pids("p", n)
     return [
         (Founder if skip_first_read and pid == p[0] else Server)(pid, p, window, patience, oracle)
@@ -338,20 +341,19 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority of the servers may be down at once; any number, as far as safety goes."""
+    """A minority of the servers may be down at once.  Safety holds for any number of crashes."""
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If Omega has to be told whom to name, it is p1."""
+    """Submit two commands.  If Omega is scripted, appoint p1 first."""
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     asks = [("p1", Submit("A")), (nodes[:2][-1].pid, Submit("B"))]
     return [*((pid, Appoint("p1")) for pid in told), *asks]
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that p1 imposes something in its first ballot, or that a slot is
-    decided."""
+    """A proposal in p1's first ballot, or a decision, for a command that no client submitted."""
     others = [node.pid for node in nodes][1:]
     strange: tuple[Message, ...] = (Impose((1, "p1"), 1, "Z"), Decide(1, "Z"))
     return [("p1", pid, message) for pid in others for message in strange]
@@ -367,7 +369,7 @@ committed = logs.progress(Server, caught_up=Server.is_caught_up)
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each server: ✓ committed, ? open, with the ballot that it accepted."""
+    """The log of each server: ✓ committed, ? undecided, with the accepted ballot."""
     servers = system.all(Server)
     known = {
         s.pid: {i: f"{logs.command_label(c)} ({n},{by})" for i, ((n, by), c) in s.votes.items()}
@@ -379,7 +381,7 @@ def logs_by_slot(system: System) -> Table:
 
 
 def chosen(system: System) -> dict[Slot, set[Command]]:
-    """What a majority accepted in one ballot, now or ever, slot by slot."""
+    """Return, per slot, the commands that a majority has ever accepted in one ballot."""
     voters: dict[tuple[Slot, Vote], set[Pid]] = {}
     for pid, accepted in system.seen(votes):
         for slot, vote in accepted.items():
@@ -391,9 +393,9 @@ def chosen(system: System) -> dict[Slot, set[Command]]:
     return found
 
 
-@always("MP.S1", sees=[votes])
+@always("MP.S1", sees=[votes], label="Single chosen value")
 def one_command_per_slot(system: System) -> Verdict:
-    """At most one command is ever chosen in a slot, though nobody may know it yet."""
+    """At most one command is ever chosen in a slot, even if no server has learned it yet."""
     for slot, commands in sorted(chosen(system).items()):
         if len(commands) > 1:
             told = " and ".join(sorted(map(logs.said, commands)))
@@ -401,36 +403,39 @@ def one_command_per_slot(system: System) -> Verdict:
     return True
 
 
-@always("MP.S3", sees=[votes, logs.commits])
+@always("MP.S3", sees=[votes, logs.commits], label="Only chosen values are learned")
 def only_chosen(system: System) -> Verdict:
-    """Only what a majority has accepted in one ballot is committed."""
+    """A command is committed only if a majority has accepted it in one ballot."""
     known = chosen(system)
     for pid, (slot, command) in sorted(system.seen(logs.commits), key=repr):
         if command not in known.get(slot, ()):
-            return Clash(f"{pid} commits {logs.said(command)} in slot {slot}, which is not chosen")
+            return Clash(
+                f"{pid} commits {logs.said(command)} in slot {slot}, where it is not chosen"
+            )
     return True
 
 
-@between("MP.S4")
+@between("MP.S4", label="Promises are kept")
 def promises_kept(before: System, after: System) -> Verdict:
-    """A promise never gets lower, and nothing is accepted below it, in any slot."""
+    """The promised ballot never decreases, and no lower ballot is accepted in any slot."""
     for old, new in zip(before.all(Server), after.all(Server), strict=True):
         if new.promised < old.promised:
             return Clash(f"{new.pid} forgot its promise to {old.promised}")
         for slot, (ballot, _) in new.votes.items():
             if new.votes[slot] != old.votes.get(slot) and ballot < old.promised:
-                return Clash(f"{new.pid} obeys {ballot} but has promised {old.promised}")
+                return Clash(f"{new.pid} accepts {ballot} but has promised {old.promised}")
     return True
 
 
 @showpiece(("p1", Appoint("p1")), ("p2", Appoint("p2")), ("p1", Submit("A")), ("p1", Submit("B")))
 def hole(system: System) -> Verdict:
-    """A new leader has found a hole in the log, and fills it with a no-op."""
+    """A new leader fills a gap in the log with a no-op."""
     return any(None in server.imposed.values() for server in system.up(Server))
 
 
 @showpiece(("p1", Appoint("p1")), ("p2", Appoint("p2")))
 def two_leaders(system: System) -> Verdict:
-    """Two leaders at once: each has the promises of a majority, but one of them has lost it
-    since."""
+    """Two leaders at once: each collected promises from a majority, but one has since been
+    preempted.
+    """
     return sum(server.phase == "leading" for server in system.up(Server)) > 1

@@ -1,4 +1,4 @@
-"""Multi-Paxos gone wrong: what is easily overlooked when one promise serves for many slots."""
+"""Known bugs of Multi-Paxos: mistakes in using one promise for many slots."""
 
 from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.logs import Command, Committed, Slot
@@ -10,8 +10,9 @@ TWO_LEADERS = "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --ask 'p1 Sub
 
 @breaks("MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
 class IgnoreOldVotes(Server):
-    """The new leader begins after the last slot of which it knows the decision.  What others have
-    accepted there may be chosen, though nobody knows it yet."""
+    """A new leader starts after the last decision that it knows, and ignores the reported votes.
+    One of them may be chosen although no server has learned it yet.
+    """
 
     def finish_old_slots(self) -> None:
         pass
@@ -19,8 +20,9 @@ class IgnoreOldVotes(Server):
 
 @breaks("MP.S3", search=TWO_LEADERS + "--ask 'p1 Submit command=B' --timers 0")
 class AssumeNoop(Server):
-    """The new leader takes a hole for decided, and does not ask the others to accept its no-op: the
-    old leader may still fill it."""
+    """A new leader decides a no-op for a gap without running phase 2.  The old leader may still
+    fill that slot.
+    """
 
     def impose(self, slot: Slot, command: Command) -> None:
         if command is None:
@@ -31,8 +33,9 @@ class AssumeNoop(Server):
 
 @breaks("MP.S4", "MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
 class PromiseForUsedSlots(Server):
-    """A server keeps its promise only in the slots in which it has accepted something.  So the old
-    leader slips a command into the next one."""
+    """An acceptor keeps its promise only for slots in which it has accepted a command, so the old
+    leader can still get a command chosen in the next slot.
+    """
 
     @upon(Impose)
     def accept(self, src: Pid, ballot: Ballot, slot: Slot, command: Command) -> None:
@@ -47,7 +50,7 @@ class PromiseForUsedSlots(Server):
 
 @breaks("MP.S1", search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0")
 class TellDecidedOnly(Server):
-    """A server tells a new leader only of slots that it knows to be decided."""
+    """An acceptor reports only the slots that it knows to be decided, instead of all its votes."""
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
@@ -64,8 +67,7 @@ class TellDecidedOnly(Server):
     search=TWO_LEADERS + "--ask 'p2 Submit command=B' --timers 0 --crashes 1",
 )
 class ForgottenVotes(Server):
-    """A server keeps in memory what it has accepted.  A crash of one is enough to lose what was
-    chosen."""
+    """An acceptor does not persist its votes.  A single crash can lose a chosen command."""
 
     votes: Map[Slot, Vote] = Map()
 
@@ -76,7 +78,7 @@ class ForgottenVotes(Server):
     "--ask 'p1 Submit command=B' --timers 0",
 )
 class SkipGaps(Server):
-    """A server passes on each decision as it comes, not in the order of the slots."""
+    """A server outputs decisions as they arrive instead of in slot order."""
 
     @upon(Decide)
     def learn(self, src: Pid, slot: Slot, command: Command) -> None:

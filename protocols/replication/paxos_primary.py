@@ -1,25 +1,27 @@
-"""Primary-backup with a Paxos that is only asked who the primary is.
+"""Vertical Paxos: primary-backup replication in which Paxos only chooses the configuration.
 
-Promise  All replicas of the group write the same commands to the same slots, and a command that is
-         committed is in the log of every later primary, even if a suspicion was wrong.
-Model    Asynchronous.  Messages are lost, delayed, reordered and duplicated.  Replicas crash, and
-         come back with what is on their disks.  For commands, all replicas of the present group
-         have to be up; for a new group, a majority of all replicas, one of the present group among
-         them, and a leader of the Paxos below.
-Why      Two replicas can't find out on their own which of them is dead.  Paxos can decide it, and
-         everybody learns of the same groups in the same order.
-         The primary waits for all backups of its group.  So each of them has everything, and a new
-         group may be led by any of them, but by nobody else.  An old primary that knows nothing of
-         the new group waits in vain: those who know it take nothing from that primary any more.
-Compare  Multi-Paxos asks a majority for each command, and goes on when a server crashes.  Here
-         everything stops until the group has changed.  But f+1 copies are enough to bear f crashes,
-         and commands need no ballots.
-Roles    p1, p2, .. are replicas over `groups`, a log that holds the groups.  `Submit` gives a
-         replica a command.  Whoever suspects a member of its group proposes a group without it; in
-         that log's Omega you do so by `suspect p2 p1`.  `Again` repeats what got no answer.
-Cost     For each command 2(n-1) messages, 2 delays, and 1 disk write at each replica, as in
-         primary-backup; a second round of 2(n-1) tells the others.  Only a new group costs what a
-         command of Multi-Paxos does.
+Promise  All replicas of the group commit the same commands in the same slots.  A committed command
+         is in the log of every later primary, even after a false suspicion.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Replicas crash and
+         recover with their stable storage.  Committing a command needs every replica of the current
+         group.  Changing the group needs a majority of all replicas, including one member of the
+         current group, and a leader in the underlying Paxos.
+Why      Two replicas cannot determine on their own which of them has failed.  Paxos decides it, and
+         all replicas learn the same sequence of groups.
+         The primary waits for every backup in its group, so each member has all committed commands.
+         Any member may therefore lead the next group, but no other replica may.  Split brain is
+         harmless: a deposed primary cannot commit, because replicas that know the new group reject
+         its messages.
+Compare  Multi-Paxos needs a majority for each command, and continues when a server crashes.  Here
+         commands stall until the group has changed.  In return, f+1 copies tolerate f crashes, and
+         commands need no ballots.
+Roles    p1, p2, .. are replicas over `groups`, a replicated log of configurations.  `Submit` gives
+         a replica a command.  A replica that suspects a member of its group proposes a group
+         without that member; `suspect p2 p1` triggers this in the log's failure detector.  `Again`
+         retransmits unanswered messages.
+Cost     Per command: 2(n-1) messages, 2 delays, and 1 disk write at each replica, as in
+         primary-backup.  A second round of 2(n-1) messages announces the commit.  Only a change of
+         group costs as much as a Multi-Paxos command.
 Source   Lamport, Malkhi and Zhou, "Vertical Paxos and Primary-Backup Replication" (2009); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -40,7 +42,7 @@ Log = Map[Slot, Command]
 
 
 class Group(Record):
-    """Who holds the log from this epoch on; the first one is the primary."""
+    """The configuration of an epoch.  The first member is the primary."""
 
     epoch: Epoch
     members: tuple[Pid, ...]
@@ -55,14 +57,14 @@ class Again(Timer):     pass
 
 
 class Replica(Role):
-    """Primary or backup, or left out of the group."""
+    """A primary, a backup, or a replica excluded from the group."""
 
     group: Group = from_setup()
     groups: Role = layer()
     log: Log = stable(Map())
-    written: Epoch = stable(0)  # the epoch of the primary that it had the log from
-    done: Slot = 0  # so many slots are committed
-    copied: Map[Pid, Slot] = Map()  # how much of the log each backup has
+    written: Epoch = stable(0)  # the epoch of the primary that last wrote the log
+    done: Slot = 0  # the last committed slot
+    copied: Map[Pid, Slot] = Map()  # the log length that each backup acknowledged
 
     def start(self) -> None:
         self.set_timer(Again())
@@ -80,7 +82,7 @@ class Replica(Role):
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """The primary gives it the next slot."""
+        """Append and replicate the command at the primary; otherwise forward it to the primary."""
         if not self.leads():
             self.send(Forward(command), to={self.group.members[0]} - {self.pid})
         elif command not in [self.log[slot] for slot in range(self.done + 1, len(self.log) + 1)]:
@@ -93,13 +95,13 @@ class Replica(Role):
             self.submit(command)
 
     def replicate(self) -> None:
-        """Send your log to all backups.  A real system sends only what is new."""
+        """Send the whole log to all backups.  A real system sends only the new entries."""
         self.send(Copy(self.group.epoch, self.log, self.done), to=self.backups())
         self.commit_what_all_have()
 
     @upon(Copy)
     def write(self, src: Pid, epoch: Epoch, log: Log, done: Slot) -> None:
-        """Make your log like the primary's.  Refuse an older primary, and an older copy."""
+        """Adopt the primary's log, unless the primary is deposed or the copy is stale."""
         if epoch >= self.group.epoch and (epoch, len(log)) >= (self.written, len(self.log)):
             self.written, self.log = epoch, log
         if epoch == self.written:
@@ -113,7 +115,7 @@ class Replica(Role):
             self.commit_what_all_have()
 
     def commit_what_all_have(self) -> None:
-        """Not a majority: any of them may be the next primary."""
+        """Commit what all backups store.  A majority is not enough, since any may lead next."""
         before = self.done
         self.carry_out(min([len(self.log), *(self.copied.get(pid, 0) for pid in self.backups())]))
         if self.done > before:
@@ -126,25 +128,26 @@ class Replica(Role):
 
     @upon(Again)
     def repeat(self) -> None:
-        """Resend the log.  Propose a new group again too: the last proposal may have gone to a dead
-        leader, or lost its epoch to another one."""
+        """Resend the log, and any proposal for a new group: it may have gone to a crashed leader,
+        or lost its epoch to a competing proposal.
+        """
         self.set_timer(Again())
         if self.leads():
             self.replicate()
         if suspects := self.suspects():
             self.exclude(suspects[0])
 
-    # ---- groups, by Paxos
+    # ---- group changes, decided by Paxos
 
     def suspects(self) -> list[Pid]:
-        """The other members of the group that the failure detector suspects now."""
+        """Return the other members of the group that the failure detector currently suspects."""
         detectors = [part for _, part in stack(self.groups) if isinstance(part, Detector)]
         suspected = {pid for detector in detectors for pid in detector.suspected} - {self.pid}
         return [pid for pid in self.group.members if pid in suspected]
 
     @upon(Suspect)
     def exclude(self, who: Pid) -> None:
-        """Propose to go on without it.  Only a member may: it has all that was committed."""
+        """Propose a group without the suspect.  Only members may, since they have all commits."""
         epoch, members = self.group
         if self.pid in members and who in members and who != self.pid:
             rest = tuple(pid for pid in members if pid != who)
@@ -152,7 +155,7 @@ class Replica(Role):
 
     @upon(Committed, of="groups")
     def enter(self, slot: Slot, command: Command) -> None:
-        """Of several proposals for one epoch the first one in the log counts."""
+        """Enter the next epoch.  Of several groups proposed for it, the first in the log wins."""
         if isinstance(command, Group) and command.epoch == self.group.epoch + 1:
             self.group, self.copied = command, Map()
             if self.leads():
@@ -182,43 +185,43 @@ label_as(Copied, "epoch {epoch} · up to #{length}")
 
 
 def setup(n: int = 3, groups: Layers = Layers("replication/multi_paxos")) -> Nodes:
-    """Replicas p1.., which are all in the first group."""
+    """Replicas p1.. pn, all members of the initial group."""
     if n < 1 or len(groups) != n or not all(Submit in log.handlers for log in groups.values()):
         raise ValueError(f"{groups.protocol} is not a log of {n} servers")
     return [Replica(pid, Group(0, tuple(groups)), groups[pid]) for pid in groups]
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority may be down at once, so that a group can be changed."""
+    """A minority may be down at once, so that the group can still be changed."""
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If the log of groups has to be told who leads, it is p1."""
+    """Submit a command.  If the log of groups has a scripted Omega, appoint p1 first."""
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", Submit("A"))]
 
 
 def commands(system: System) -> list[tuple[Pid, Slot, Command]]:
-    """What each replica ever committed; the log below holds groups and no-ops."""
+    """Return every commit of a client command, omitting the groups and no-ops of the lower log."""
     facts = sorted(system.seen(logs.commits), key=repr)
     return [(p, slot, c) for p, (slot, c) in facts if c is not None and not isinstance(c, Group)]
 
 
-@always("PP.S1", sees=[logs.commits])
+@always("PP.S1", sees=[logs.commits], label="Agreement")
 def same_log(system: System) -> Verdict:
     """No two replicas ever commit different commands in the same slot."""
     first: dict[Slot, tuple[Pid, Command]] = {}
     for pid, slot, command in commands(system):
         other, known = first.setdefault(slot, (pid, command))
         if known != command:
-            return Clash(f"in slot {slot} {other} commits {known}, {pid} {command}")
+            return Clash(f"in slot {slot}, {other} commits {known} but {pid} commits {command}")
     return True
 
 
-@always("PP.S2", sees=[logs.commits])
+@always("PP.S2", sees=[logs.commits], label="Durability")
 def nothing_lost(system: System) -> Verdict:
-    """The primary of the latest group has all that was ever committed."""
+    """The primary of the latest group has every committed command."""
     latest = max(max(r.group.epoch, r.written) for r in system.all(Replica))
     for primary in system.up(Replica):
         if primary.leads() and primary.group.epoch == latest:
@@ -229,10 +232,11 @@ def nothing_lost(system: System) -> Verdict:
     return True
 
 
-@eventually(sees=[logs.commits], lasting=False)
+@eventually(sees=[logs.commits], lasting=False, label="Progress")
 def committed(system: System) -> Verdict:
-    """A command is committed, and every running member of the latest group knows all commits and
-    waits for neither a command nor a new group."""
+    """Some command is committed, and every running member of the latest group has learned all
+    commits and has no pending command or group change.
+    """
     groups = [replica.group for replica in system.up(Replica)]
     members = max(groups, key=lambda group: group.epoch).members if groups else ()
     told = {*commands(system)}
@@ -244,7 +248,7 @@ def committed(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each replica: ✓ committed, ? not known to be."""
+    """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.done for r in replicas})
     return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
@@ -252,5 +256,5 @@ def logs_by_slot(system: System) -> Table:
 
 @showpiece(("p2", Appoint("p2")), ("p2", Accuse("p1")))
 def two_primaries(system: System) -> Verdict:
-    """Two primaries at once: one of them knows nothing of the new group, and nobody answers it."""
+    """Two primaries at once: the old one is unaware of the new group, and cannot commit."""
     return sum(replica.leads() for replica in system.up(Replica)) > 1

@@ -1,4 +1,4 @@
-"""Primary-backup over Paxos gone wrong: what Paxos does not see to."""
+"""Known bugs of primary-backup over Paxos: mistakes that Paxos does not prevent."""
 
 from playground.protocol import Pid, breaks, majority, upon
 from playground.protocol.detector import Suspect
@@ -8,8 +8,9 @@ from protocols.replication.paxos_primary import Copied, Copy, Epoch, Group, Log,
 
 @breaks("PP.S2", search="pp_majority --until 2 --timers 0 --ask 'p2 Accuse who=p1'")
 class MajorityIsEnough(Replica):
-    """The primary commits what a majority has, as in Paxos.  But the next primary does not ask a
-    majority what it has."""
+    """The primary commits what a majority stores, as in Paxos, but the next primary does not read
+    from a majority.
+    """
 
     def commit_what_all_have(self) -> None:
         lengths = sorted([len(self.log), *(self.copied.get(pid, 0) for pid in self.backups())])
@@ -18,8 +19,9 @@ class MajorityIsEnough(Replica):
 
 @breaks("PP.S2", search="pp_outsider --until 2 --timers 0")
 class AnybodyLeads(Replica):
-    """A replica that was left out of the group proposes one with itself.  Paxos agrees to anything,
-    and what was committed without that replica is lost."""
+    """An excluded replica proposes a group with itself as primary.  Paxos accepts any proposal, so
+    commands committed without that replica are lost.
+    """
 
     @upon(Suspect)
     def exclude(self, who: Pid) -> None:
@@ -30,7 +32,7 @@ class AnybodyLeads(Replica):
 
 @breaks("PP.S2", search="pp_any_primary --until 2 --timers 0")
 class AnyPrimary(Replica):
-    """A backup writes down what any primary sends, also one that has been replaced."""
+    """A backup accepts the log of any primary, even a deposed one."""
 
     @upon(Copy)
     def write(self, src: Pid, epoch: Epoch, log: Log, done: Slot) -> None:

@@ -1,22 +1,22 @@
-"""Primary-backup: one replica orders the commands, and all that are alive have to have them.
+"""Primary-backup: one replica orders commands and replicates them to all live backups.
 
-Promise  All replicas write the same commands to the same slots, and a command that is committed is
-         in the log of every later primary.  All replicas but one may crash.
-Model    Synchronous: messages take at most `delay`, and links lose nothing and keep the order.  A
-         replica that crashes does not come back.  So one that is silent for long enough is dead,
-         and the detector is never wrong.
-Why      The primary waits for *all* backups that are alive, so whoever succeeds it has everything.
-         With f+1 replicas f may crash; Paxos needs 2f+1 for that.  In exchange Paxos does not mind
-         wrong suspicions.  Here a single one makes two primaries, each of which answers clients.  A
-         lease keeps the old primary from acting when the new one begins.  But then it can't drop a
-         backup that it suspects, or what it answers without it is lost.
-Roles    p1, p2, .. are replicas over a `detector`.  The first one that is not suspected is the
-         primary.  `Submit` gives a replica a command, which it passes on to the primary.  With
-         `lease` there are two replicas.  p2 promises again and again not to take over for so long,
-         and p1 acts only as long as it has a promise.
-Cost     For each command 2(n-1) messages, 2 delays until the primary knows, and 1 disk write at
-         each replica; n-1 messages more tell the others that it is committed.  A new primary sends
-         its log to all.
+Promise  All replicas commit the same commands in the same slots, and a committed command is in the
+         log of every later primary.  All replicas but one may crash.
+Model    Synchronous: messages take at most `delay`, and links are reliable and FIFO.  Crashed
+         replicas do not recover.  A replica that is silent for long enough has therefore crashed,
+         and the failure detector is perfect.
+Why      The primary waits for *all* live backups, so after a failover its successor has every
+         committed command.  f+1 replicas tolerate f crashes, whereas Paxos needs 2f+1.  But Paxos
+         tolerates false suspicions.  Here a single one causes split brain: two primaries that both
+         answer clients.  A lease stops the old primary before the new one starts.  The primary then
+         cannot drop a suspected backup, or commands committed without it may be lost.
+Roles    p1, p2, .. are replicas over a failure `detector`.  The first replica that is not suspected
+         is the primary.  `Submit` gives a replica a command, which it forwards to the primary.
+         With `lease` there are two replicas: p2 repeatedly promises not to take over for that long,
+         and p1 serves only while a promise is valid.
+Cost     Per command: 2(n-1) messages, 2 delays until the primary commits, and 1 disk write at each
+         replica; n-1 more messages announce the commit.  A new primary sends its log to all
+         backups.
 Source   Alsberg and Day, "A Principle for Resilient Sharing of Distributed Resources" (1976);
          Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach" (1993); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
@@ -56,26 +56,26 @@ class Replica(Role):
     """Primary or backup."""
 
     replicas: tuple[Pid, ...]
-    term: Instant  # of the lease, if there is one
+    term: Instant  # the lease duration; 0 means no lease
     detector: Role = layer()
-    epoch: Epoch = stable(0)  # counts the primaries
+    epoch: Epoch = stable(0)  # increases with each new primary
     log: Log = stable(Map())
-    done: Slot = 0  # so many slots are committed
+    done: Slot = 0  # the last committed slot
     primary: Pid = "p1"
     dead: frozenset[Pid] = frozenset()
-    acked: Map[Pid, Slot] = Map()  # how much of the log each backup has
+    acked: Map[Pid, Slot] = Map()  # the last slot that each backup acknowledged
 
     def backups(self) -> list[Pid]:
-        """Those that the primary waits for."""
+        """Return the backups that the primary waits for: all that are not suspected."""
         return [pid for pid in self.replicas if pid != self.pid and pid not in self.dead]
 
     def acts(self) -> bool:
-        """May it answer clients?"""
+        """Return whether this replica may serve clients."""
         return self.primary == self.pid
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """The primary gives it the next slot, and sends it to all backups."""
+        """At the primary, append the command and send it to all backups; otherwise forward it."""
         if not self.acts():
             self.send(Forward(command), to={self.primary} - {self.pid})
         elif command not in [known for slot, known in self.log.items() if slot > self.done]:
@@ -90,8 +90,7 @@ class Replica(Role):
 
     @upon(Update)
     def update(self, src: Pid, epoch: Epoch, slot: Slot, command: Command) -> None:
-        """Write it down and say so, which means that you have all before it, too; but obey no
-        primary that has been succeeded."""
+        """Store the entry and acknowledge the log up to it.  Ignore other epochs and gaps."""
         if epoch == self.epoch and slot <= len(self.log) + 1:
             self.log |= {slot: command}
             self.send(Updated(epoch, slot), to=src)
@@ -103,7 +102,7 @@ class Replica(Role):
             self.commit_what_all_have()
 
     def commit_what_all_have(self) -> None:
-        """What all backups have that are alive is committed: tell the layer above, and them."""
+        """Commit the entries that all live backups store, and notify the backups."""
         before = self.done
         if self.acts():
             acked = (self.acked.get(pid, 0) for pid in self.backups())
@@ -112,7 +111,7 @@ class Replica(Role):
             self.send(Done(self.epoch, self.done), to=self.backups())
 
     def carry_out(self, slot: Slot) -> None:
-        """All up to this slot, as far as you have it: you may have missed something."""
+        """Output the committed entries up to `slot`, stopping at the first missing one."""
         while self.done < slot and self.done + 1 in self.log:
             self.done += 1
             self.output(Committed(self.done, self.log[self.done]))
@@ -124,7 +123,7 @@ class Replica(Role):
 
     @upon(Suspect)
     def bury(self, who: Pid) -> None:
-        """Do not wait for the dead.  If it was the primary, the next one takes over."""
+        """Stop waiting for the suspect.  If it is the primary, the next replica takes over."""
         self.dead |= {who}
         if self.primary in self.dead:
             self.primary = next(pid for pid in self.replicas if pid not in self.dead)
@@ -134,9 +133,8 @@ class Replica(Role):
 
     @upon(TakeOverNow)
     def take_over(self) -> None:
-        """Begin an epoch.  Some backups may have more of the log than others: first make all logs
-        like your own."""
-        # Counting up is not enough: it may have missed the epoch of its predecessor.
+        """Start a new epoch, and overwrite the backups' logs, which may differ in length."""
+        # Incrementing is not enough: this replica may have missed its predecessor's epoch.
         self.epoch = max(self.epoch + 1, self.replicas.index(self.pid))
         self.acked = Map()
         self.send(TakeOver(self.epoch, self.log, self.done), to=self.backups())
@@ -162,13 +160,13 @@ class Replica(Role):
 
 
 class Leased(Replica):
-    """One of two replicas, of which the primary acts only while the other has promised not to."""
+    """One of two replicas.  The primary serves only while it holds a lease from the backup."""
 
-    promised: Deadline = Instant(0)  # until when a backup keeps still
-    lease: Deadline = Instant(0)  # until when the backup has promised that to the primary
+    promised: Deadline = Instant(0)  # backup: no takeover before this time
+    lease: Deadline = Instant(0)  # primary: when its lease expires
 
     def start(self) -> None:
-        """p1 begins, and p2 lets it."""
+        """Start with p1 requesting the lease, and p2 granting the first term."""
         if self.primary == self.pid:
             self.renew()
         else:
@@ -178,12 +176,12 @@ class Leased(Replica):
         return super().acts() and self.holds_at(self.local_time())
 
     def holds_at(self, now: Instant) -> bool:
-        """p1 has a promise; or p2 has kept its own, and acts alone."""
+        """Return whether the lease is valid, or p2 has taken over and needs none."""
         return self.epoch > 0 or now < self.lease
 
     @upon(RenewNow)
     def renew(self) -> None:
-        """Ask for more time, well before it is over."""
+        """Request the lease, and schedule its renewal after half a term."""
         self.send(Renew(self.local_time()), to=self.backups())
         self.set_timer(RenewNow(), after=self.term / 2)
 
@@ -195,19 +193,20 @@ class Leased(Replica):
 
     @upon(Promised)
     def extend(self, src: Pid, asked: Moment) -> None:
-        """It counts from when you asked: the backup began to count later."""
+        """Extend the lease, measured from the request: the backup's term started later."""
         self.lease = max(self.lease, asked + self.term)
         self.commit_what_all_have()
 
     @upon(Suspect)
     def bury(self, who: Pid) -> None:
-        """The primary can't go on alone: if the backup is not dead, it may take over, and lack what
-        is answered without it."""
+        """Act only on a suspicion of the primary.  The primary cannot continue alone: a falsely
+        suspected backup could take over without the commands committed meanwhile.
+        """
         if who == self.primary:
             super().bury(who)
 
     def take_over(self) -> None:
-        """First keep your promise."""
+        """Take over only after the granted lease has expired."""
         left = self.promised - self.local_time()
         if left > 0:
             self.set_timer(TakeOverNow(), after=left)
@@ -235,16 +234,17 @@ def setup(
     detector: Layers = Layers("detectors/fixed_timeout"),
     lease: Instant = Instant(0),
 ) -> Nodes:
-    """Replicas p1.. over a detector; or two replicas with a lease."""
+    """Replicas p1.. pn over a failure detector, or two replicas with a `lease`."""
     if n < 1 or lease < 0 or (lease and n != 2):
-        raise ValueError("it takes at least one replica, and with a lease it takes two")
+        raise ValueError("n must be at least 1 and lease at least 0; a lease needs n=2")
     role = Leased if lease else Replica
     return [role(pid, tuple(detector), lease, below) for pid, below in detector.items()]
 
 
 def model(nodes: Nodes) -> Model:
-    """All but one may crash, for good.  Messages are faster than any timeout; but if you are the
-    detector, nothing is known of time, and nothing is promised."""
+    """All replicas but one may crash permanently.  Messages arrive before any timeout.  With a
+    scripted detector there are no timing assumptions, and so no guarantees.
+    """
     told = any(Accuse in part.handlers for node in nodes for _, part in stack(node))
     fifo = Model(links=("fifo",), crashes=len(nodes) - 1, recovery=False)
     return fifo if told else replace(fifo, timing="timed", delay=Instant(4))
@@ -263,7 +263,7 @@ committed = logs.progress(Replica, caught_up=lambda r, slot: slot <= r.done == l
 
 
 def acting(system: System) -> list[Replica]:
-    """Those that are up and answer clients."""
+    """Return the running replicas that serve clients."""
     return [
         replica
         for replica in system.up(Replica)
@@ -272,16 +272,16 @@ def acting(system: System) -> list[Replica]:
     ]
 
 
-@always("PB.S1", needs=ASSUMED)
+@always("PB.S1", needs=ASSUMED, label="No split brain")
 def one_primary(system: System) -> Verdict:
     """At most one replica acts as the primary at any time."""
     names = [primary.pid for primary in acting(system)]
     return len(names) <= 1 or Clash(f"{' and '.join(names)} both act as the primary")
 
 
-@always("PB.S3", sees=[logs.commits], needs=ASSUMED)
+@always("PB.S3", sees=[logs.commits], needs=ASSUMED, label="Durability")
 def nothing_lost(system: System) -> Verdict:
-    """The primary has all that was ever committed."""
+    """The primary has every committed command."""
     for primary in acting(system):
         for pid, (slot, command) in sorted(system.seen(logs.commits), key=repr):
             if primary.log.get(slot) != command:
@@ -292,7 +292,7 @@ def nothing_lost(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each replica: ✓ committed, ? not known to be."""
+    """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.done for r in replicas})
     return logs.of_servers(system, table, [r.pid for r in replicas if r.primary == r.pid])

@@ -1,4 +1,4 @@
-"""Primary-backup gone wrong: answers that nobody else can vouch for."""
+"""Known bugs of primary-backup: committed commands that are lost in a failover."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.detector import Suspect
@@ -8,8 +8,9 @@ from protocols.replication.primary_backup import Epoch, Leased, Replica, Update,
 
 @breaks("PB.S3", search="--ask 'p1 Submit command=A' --set n=2 --crashes 1")
 class AnswerFirst(Replica):
-    """The primary answers before it has sent the command to the others.  If it crashes in between,
-    nobody has it."""
+    """The primary replies before it replicates the command.  If it crashes in between, the command
+    is lost.
+    """
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
@@ -23,8 +24,9 @@ class AnswerFirst(Replica):
 
 @breaks("PB.S3", search="pb_late_update --until 2 --timers 0")
 class AnyEpoch(Replica):
-    """A replica also writes down what an earlier primary sent.  That may arrive after the next one
-    has begun, and replace what it has written."""
+    """A replica accepts updates from an earlier epoch.  A delayed update from the old primary can
+    overwrite an entry of the new one.
+    """
 
     @upon(Update)
     def update(self, src: Pid, epoch: Epoch, slot: Slot, command: Command) -> None:
@@ -34,8 +36,9 @@ class AnyEpoch(Replica):
 
 @breaks("PB.S3", search="pb_lease_alone --until 2")
 class GoOnAlone(Leased):
-    """The primary has a lease, so it believes that it may go on without a backup that it suspects.
-    When the lease is over, that backup takes over without what was answered in the meantime."""
+    """A primary that holds the lease continues without a suspected backup.  When the lease expires,
+    that backup takes over without the commands committed meanwhile.
+    """
 
     @upon(Suspect)
     def bury(self, who: Pid) -> None:

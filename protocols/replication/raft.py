@@ -1,33 +1,35 @@
-"""Raft: a log with a leader that has everything, so entries only ever flow from it to the others.
+"""Raft: leader-based log replication.
 
-Promise  All servers write the same commands to the same slots, and each of them learns the slots in
-         order.  What is committed stays so, whoever leads and whoever crashes.  A server can also
-         confirm how far a reader has to go, without writing anything.
-Model    Asynchronous.  Messages are lost, delayed, reordered and duplicated.  Servers crash, and
-         come back with what they wrote to disk.  Nobody lies.  For progress, a majority has to be
-         up, and one of them has to be left alone long enough to lead.
-Why      A server votes only for a candidate whose log is at least as up to date as its own.  What
-         is committed is in the logs of a majority, and every new leader needs the vote of one of
-         them: so it has all that is committed, and never has to ask for it.  It must not count its
-         followers to find out whether an entry of an older term is committed: the next leader may
-         still overwrite that.  An entry of its own term settles both.
-Compare  A new leader of Multi-Paxos can be anybody.  So it has to read what others have accepted,
-         fill the holes, and write all of it again in its own ballot.  In Raft there are no holes,
-         and old entries keep their term.  In Viewstamped Replication the turn decides who leads,
-         and the new leader takes over the best log of a majority.
-Roles    p1, p2, .. are followers, until `ElectionTimeout` makes one a candidate.  `Submit` gives a
-         server a command, which it passes on to the leader.  `Beat` repeats what got no answer, and
-         tells the others what is committed.  `AddServer` and `RemoveServer` ask the leader to
-         change who belongs to the group, one at a time; `spare` servers wait outside.  `Transfer`
-         asks it to let another one lead.  With `prevote` nobody opens a new term unless a majority
-         has lost its leader, too, and a leader that no majority answers steps down.
-Cost     For each command 2(n-1) messages, 2 delays until the leader knows, and 1 disk write at each
-         server; the others learn of it with the next message.  An election takes 2(n-1) messages
-         and 2 delays, with `prevote` twice that, and the no-op with which a leader begins as much
-         as a command.  To confirm a read takes 2(n-1) messages and 2 delays, and no disk write.
+Promise  All servers commit the same commands in the same slots, in slot order.  A committed entry
+         survives leader changes and crashes.  For linearizable reads, the leader can confirm a read
+         index without writing to the log.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Servers crash and
+         recover with their stable storage.  No Byzantine faults.  Progress needs a running
+         majority, and a leader that is not deposed too soon.
+Why      In leader election, a server votes only for a candidate whose log is at least as up to date
+         as its own.  A committed entry is stored on a majority, and every new leader needs a vote
+         from that majority.  So the leader has every committed entry, and entries only flow from
+         the leader to its followers.  It must not commit an entry of an earlier term by counting
+         replicas, because a later leader may still overwrite that entry.  Committing an entry of
+         its own term also commits all earlier ones.
+Compare  In Multi-Paxos any server can become leader, so it must read what the others have accepted,
+         fill the gaps, and propose everything again in its own ballot.  Raft logs have no gaps, and
+         old entries keep their term.  In Viewstamped Replication the primary rotates, and adopts
+         the most recent log of a majority.
+Roles    p1, p2, .. are followers until `ElectionTimeout` makes one a candidate.  `Submit` gives a
+         server a command, which it forwards to the leader.  `Beat` retransmits unacknowledged
+         entries and announces the commit index.  `AddServer` and `RemoveServer` ask the leader for
+         a membership change, one server at a time; `spare` servers start as non-members.
+         `Transfer` asks for a leadership transfer.  With `prevote`, a server starts a new term only
+         if a majority has also lost its leader, and a leader steps down if no majority responds
+         (CheckQuorum).
+Cost     Per command: 2(n-1) messages, 2 delays until the leader commits, and 1 disk write at each
+         server; followers learn of the commit with the next message.  An election takes 2(n-1)
+         messages and 2 delays, or twice that with `prevote`.  A new leader's no-op costs as much as
+         a command.  Confirming a read takes 2(n-1) messages, 2 delays and no disk write.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), figure
-         2; Ongaro's thesis (2014) for reads, changes of the group and pre-vote.  The change of the
-         group is as corrected in 2015: a leader first has to commit an entry of its own term.
+         2; Ongaro's thesis (2014) for reads, membership changes and pre-vote.  Membership changes
+         include the 2015 correction: a leader must first commit an entry of its own term.
 """
 
 from collections.abc import Iterable
@@ -48,28 +50,28 @@ State = Literal["follower", "pre-candidate", "candidate", "leader"]
 
 
 class Members(Record):
-    """A command of Raft's own: from here on these servers are the group."""
+    """A configuration entry: the members of the cluster from this slot on."""
 
     servers: frozenset[Pid]
 
 
 @no_reply
 class AddServer(Input):
-    """Take this server into the group."""
+    """Add this server to the cluster."""
 
     server: Pid
 
 
 @no_reply
 class Transfer(Input):
-    """Let this server lead."""
+    """Transfer leadership to this server."""
 
     to: Pid
 
 
 @no_reply
 class RemoveServer(Input):
-    """Go on without this server."""
+    """Remove this server from the cluster."""
 
     server: Pid
 
@@ -94,8 +96,8 @@ class ElectionTimeout(Timer, duration=30): pass
 class Server(Role):
     """Follower, candidate or leader."""
 
-    founders: frozenset[Pid]  # the first group
-    noop: bool  # does a leader begin with one?
+    founders: frozenset[Pid]  # the initial configuration
+    noop: bool  # whether a new leader appends a no-op
     term: Term = stable(0)
     voted_for: Pid | None = stable(None)
     log: Map[Slot, Entry] = stable(Map())
@@ -103,11 +105,11 @@ class Server(Role):
     leader: Pid | None = None
     commit_index: Slot = 0
     votes: frozenset[Pid] = frozenset()
-    next_index: Map[Pid, Slot] = Map()  # what to send to each
-    match_index: Map[Pid, Slot] = Map()  # how far the log of each is known to agree
-    waiting: tuple[Command, ...] = ()  # for a leader
-    reads: Map[int, tuple[Slot, frozenset[Pid]]] = Map()  # how far to read, and who confirms it
-    heir: Pid | None = None  # who is to lead instead
+    next_index: Map[Pid, Slot] = Map()  # the next entry to send to each follower
+    match_index: Map[Pid, Slot] = Map()  # the last entry known to match, per follower
+    waiting: tuple[Command, ...] = ()  # commands that wait for a leader
+    reads: Map[int, tuple[Slot, frozenset[Pid]]] = Map()  # read index and acknowledgements
+    heir: Pid | None = None  # the target of a leadership transfer
 
     def start(self) -> None:
         self.wait()
@@ -116,27 +118,26 @@ class Server(Role):
         self.wait()
 
     def wait(self) -> None:
-        """Give the leader some time."""
+        """Start the election timer."""
         self.set_timer(ElectionTimeout(), after=self.patience())
 
     def patience(self) -> Instant:
-        """How long is that?  Where there are no clocks nobody knows."""
+        """Return the election timeout, which is 0 in a model without clocks."""
         return Instant(0)
 
     def log_end(self) -> Slot:
-        """The index of the last entry."""
+        """Return the index of the last entry."""
         return len(self.log)
 
     def term_at(self, index: Slot) -> Term:
         return self.log[index][0] if index else 0
 
     def last(self) -> tuple[Term, Slot]:
-        """Of two logs the one is more up to date whose last entry has the higher term; if they have
-        the same, the longer one."""
+        """Return the last entry's term and index; a greater pair is more up to date (5.4.1)."""
         return self.term_at(self.log_end()), self.log_end()
 
     def members(self) -> frozenset[Pid]:
-        """The last change of the group in the log counts, committed or not."""
+        """Return the latest configuration in the log, whether or not it is committed."""
         changes = [command for _, command in self.log.values() if isinstance(command, Members)]
         return changes[-1].servers if changes else self.founders
 
@@ -147,7 +148,7 @@ class Server(Role):
         return len(self.members().intersection(servers)) >= majority([*self.members()])
 
     def see(self, term: Term) -> None:
-        """Whoever hears of a higher term enters it, as a follower."""
+        """Step down on a higher term (figure 2, rules for all servers)."""
         if term > self.term:
             if self.state == "leader":
                 self.restart_timer(ElectionTimeout())
@@ -158,7 +159,7 @@ class Server(Role):
 
     @upon(ElectionTimeout)
     def time_out(self) -> None:
-        """No leader has been heard of for too long.  Or you lead, and your heir lets you wait."""
+        """Start an election (5.2).  On a leader, abort a pending leadership transfer instead."""
         self.wait()
         self.heir = None
         if self.state == "leader":
@@ -167,18 +168,20 @@ class Server(Role):
             self.campaign()
 
     def may_campaign(self) -> bool:
-        """A member may; and so may a server whose removal is not committed yet, since its log may
-        be the only one that can win (thesis, 4.2.2)."""
+        """Return whether this server is a member, or a membership change is still uncommitted.
+
+        A removed server may have the only log that can win an election (thesis, 4.2.2).
+        """
         return self.pid in self.members() or self.is_changing()
 
     def campaign(self) -> None:
-        """Ask the others for their votes in a new term."""
+        """Request votes for a new term (figure 2, candidates)."""
         self.begin_term()
         self.send(RequestVote(self.term, *self.last()), to=self.others())
         self.win()
 
     def begin_term(self) -> None:
-        """Vote for yourself."""
+        """Increment the term and vote for this server."""
         self.term, self.voted_for = self.term + 1, self.pid
         self.state, self.leader = "candidate", None
         self.votes = frozenset({self.pid})
@@ -186,7 +189,9 @@ class Server(Role):
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
-        """One vote in each term, and only for a log that is at least as up to date as yours."""
+        """Grant at most one vote per term, and only to a candidate whose log is at least as up to
+        date (figure 2, RequestVote).
+        """
         self.see(term)
         up_to_date = (last_term, last_index) >= self.last()
         granted = term == self.term and self.voted_for in (None, src) and up_to_date
@@ -203,7 +208,7 @@ class Server(Role):
             self.win()
 
     def win(self) -> None:
-        """With the votes of a majority, lead."""
+        """Become leader once a majority has granted its vote."""
         if self.is_majority(self.votes):
             self.state, self.leader = "leader", self.pid
             self.votes, self.reads, self.heir = frozenset(), Map(), None
@@ -217,7 +222,7 @@ class Server(Role):
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """Whoever does not lead passes it on, as soon as it knows to whom."""
+        """Append the command if this server leads; otherwise forward it once a leader is known."""
         if command not in self.waiting:
             self.waiting += (command,)
         self.serve()
@@ -228,7 +233,7 @@ class Server(Role):
             self.submit(command)
 
     def serve(self) -> None:
-        """Do something about the commands that wait for a leader."""
+        """Append or forward the queued commands."""
         if self.leader is None or (self.state == "leader" and self.heir is not None):
             return
         commands, self.waiting = self.waiting, ()
@@ -239,7 +244,7 @@ class Server(Role):
             self.write(commands)
 
     def write(self, commands: Iterable[Command]) -> None:
-        """Append entries to your own log, and have the others do the same."""
+        """Append entries to the leader's log and replicate them."""
         for command in commands:
             self.log |= {self.log_end() + 1: (self.term, command)}
         self.replicate()
@@ -247,7 +252,7 @@ class Server(Role):
 
     @upon(Beat)
     def replicate(self) -> None:
-        """Send to each of the others what it lacks; if that is nothing, a heartbeat."""
+        """Send each follower the entries that it lacks, or a heartbeat (figure 2, leaders)."""
         if self.state == "leader":
             for pid in sorted(self.others()):
                 self.replicate_to(pid)
@@ -266,8 +271,9 @@ class Server(Role):
         self, src: Pid, term: Term, prev_index: Slot, prev_term: Term,
         entries: tuple[Entry, ...], commit: Slot,
     ) -> None:  # fmt: skip
-        """Take the entries if your log agrees with the leader's up to them; else say from where on
-        it should try."""
+        """Store the entries if the log matches the leader's at `prev_index`; otherwise reject them
+        and report where to retry (figure 2, AppendEntries).
+        """
         self.see(term)
         success, match = False, 0
         if term == self.term:
@@ -282,19 +288,19 @@ class Server(Role):
         self.serve()
 
     def follow(self, leader: Pid) -> None:
-        """A message from the current leader resets the election timer (figure 2, followers)."""
+        """Follow the current leader and reset the election timer (figure 2, followers)."""
         self.state, self.leader = "follower", leader
         self.restart_timer(ElectionTimeout())
 
     def store(self, prev_index: Slot, entries: tuple[Entry, ...]) -> None:
-        """Cut your log only where an entry differs: the message may be older than what follows."""
+        """Append entries.  Truncate the log only at a conflict, since the message may be stale."""
         for index, entry in enumerate(entries, start=prev_index + 1):
             if index > self.log_end() or self.term_at(index) != entry[0]:
                 self.log = Map((i, e) for i, e in self.log.items() if i < index) | {index: entry}
 
     @upon(Appended)
     def advance(self, src: Pid, term: Term, success: bool, match: Slot) -> None:
-        """The other log agrees so far; or try again further back."""
+        """Advance the follower's match index, or retry from an earlier entry after a rejection."""
         self.see(term)
         if self.state != "leader" or term != self.term:
             return
@@ -308,8 +314,10 @@ class Server(Role):
             self.replicate_to(src)
 
     def commit_what_many_have(self) -> None:
-        """An entry of this term that is in the logs of a majority is committed, and with it all
-        before it.  An older one is not, however many have it (5.4.2)."""
+        """Commit up to the last entry of the current term that a majority stores.
+
+        Entries of earlier terms are never committed by counting replicas (5.4.2).
+        """
         for index in range(self.log_end(), self.commit_index, -1):
             if self.is_stored(index) and self.term_at(index) == self.term:
                 self.commit(index)
@@ -317,23 +325,24 @@ class Server(Role):
                 break
 
     def is_stored(self, index: Slot) -> bool:
-        """Is it in the logs of a majority?"""
+        """Return whether a majority stores the entry at `index`."""
         return self.is_majority({self.pid, *(p for p, m in self.match_index.items() if m >= index)})
 
     def commit(self, index: Slot) -> None:
-        """Tell the layer above, for which a change of the group is a no-op."""
+        """Output the newly committed entries.  A configuration entry is output as a no-op."""
         while self.commit_index < index:
             self.commit_index += 1
             _, command = self.log[self.commit_index]
             known = None if isinstance(command, Members) else command
             self.output(Committed(self.commit_index, known))
 
-    # ---- reads that write nothing (thesis, 6.4)
+    # ---- read-only queries: ReadIndex (thesis, 6.4)
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:
-        """A leader that has committed an entry of its own term knows all that is committed.  It has
-        to make sure that it still leads."""
+        """Record the commit index as the read index, and confirm leadership with heartbeats.  The
+        leader must first have committed an entry of its own term (thesis, 6.4).
+        """
         if self.state == "leader" and self.term_at(self.commit_index) == self.term:
             self.reads |= {number: (self.commit_index, frozenset({self.pid}))}
             self.send(Heartbeat(self.term, number), to=self.others())
@@ -359,11 +368,11 @@ class Server(Role):
             self.reads = self.reads.without(number)
             self.output(Confirmed(number, index))
 
-    # ---- another leader (thesis, 3.10)
+    # ---- leadership transfer (thesis, 3.10)
 
     @upon(Transfer)
     def transfer(self, to: Pid) -> None:
-        """Take no more commands, and wait until the other log is as good as yours."""
+        """Stop appending commands, and send TimeoutNow once the target's log has caught up."""
         if self.state == "leader" and to in self.others():
             self.heir = to
             self.hand_over()
@@ -374,11 +383,11 @@ class Server(Role):
 
     @upon(TimeoutNow)
     def take_over(self, src: Pid, term: Term) -> None:
-        """Do not wait for the timeout."""
+        """Start an election without waiting for the timeout (thesis, 3.10)."""
         if term == self.term and self.state == "follower":
             self.campaign()
 
-    # ---- changes of the group (thesis, 4.1)
+    # ---- membership changes (thesis, 4.1)
 
     @upon(AddServer)
     def add(self, server: Pid) -> None:
@@ -389,12 +398,12 @@ class Server(Role):
         self.change(self.members() - {server})
 
     def change(self, servers: frozenset[Pid]) -> None:
-        """One server at a time, so that any majorities before and after have a server in common."""
+        """Append a configuration that differs by one server, so old and new majorities overlap."""
         if self.state == "leader" and servers and self.may_change():
             self.write([Members(servers)])
 
     def may_change(self) -> bool:
-        """Only when the last change is committed, and an entry of this term."""
+        """Return whether the previous change and an entry of the current term are committed."""
         return self.term_at(self.commit_index) == self.term and not self.is_changing()
 
     def is_changing(self) -> bool:
@@ -402,7 +411,7 @@ class Server(Role):
         return any(isinstance(command, Members) for _, command in open_entries)
 
     def leave(self) -> None:
-        """A leader that was removed leads until the group without it is committed (4.2.2)."""
+        """Step down once a configuration without this leader is committed (thesis, 4.2.2)."""
         if self.pid not in self.members() and self.may_change():
             self.state, self.leader = "follower", None
 
@@ -420,14 +429,14 @@ class Server(Role):
 
 
 class Careful(Server):
-    """Asks before it opens a term, and leads only as long as a majority answers (thesis, 9.6)."""
+    """A server with pre-vote (thesis, 9.6) that steps down as leader if no majority responds."""
 
-    heard: bool = False  # of a leader, since the last timeout
-    answered: frozenset[Pid] = frozenset()  # who answered the leader since then
+    heard: bool = False  # contact with a leader since the last timeout
+    answered: frozenset[Pid] = frozenset()  # followers that responded since the last timeout
 
     @upon(ElectionTimeout)
     def time_out(self) -> None:
-        """A leader without a majority steps down.  Anybody else asks whether it could win."""
+        """Request pre-votes.  On a leader, step down unless a majority has responded."""
         self.wait()
         self.heir = None
         if self.state == "leader" and not self.is_majority({self.pid, *self.answered}):
@@ -440,12 +449,12 @@ class Careful(Server):
         self.serve()
 
     def hears_leader(self) -> bool:
-        """A leader hears itself."""
+        """Return whether this server leads, or has had recent contact with a leader."""
         return self.heard or self.state == "leader"
 
     @upon(PreVote)
     def pre_vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
-        """Would you vote for it?  Not while you hear of a leader.  This changes nothing here."""
+        """Grant a pre-vote to an up-to-date log, unless a leader is active.  No state changes."""
         up_to_date = (last_term, last_index) >= self.last()
         granted = term > self.term and up_to_date and not self.hears_leader()
         self.send(PreVoted(term if granted else self.term, granted), to=src)
@@ -459,7 +468,7 @@ class Careful(Server):
             self.stand()
 
     def stand(self) -> None:
-        """If a majority would vote for you, open a new term."""
+        """Start an election once a majority has granted its pre-vote."""
         if self.is_majority(self.votes):
             self.campaign()
 
@@ -496,64 +505,64 @@ label_as(
 
 
 def setup(n: int = 3, spare: int = 0, noop: bool = True, prevote: bool = False) -> Nodes:
-    """Servers p1.. pn, and `spare` more that may be added to the group."""
+    """Servers p1.. pn, and `spare` non-members that can be added to the cluster."""
     if n < 1 or spare < 0:
-        raise ValueError("a log needs at least one server, and 0 or more to spare")
+        raise ValueError("n must be at least 1, and spare at least 0")
     p, role = pids("p", n + spare), Careful if prevote else Server
     return [role(pid, frozenset(p[:n]), noop) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority of the servers may be down at once; any number, as far as safety goes."""
+    """A minority of the servers may be down at once.  Safety holds for any number of crashes."""
     founders = {pid for node in nodes if isinstance(node, Server) for pid in node.founders}
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(founders) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Who leads is found out when a timer fires."""
+    """Submit two commands.  Election timeouts determine the leader."""
     return [("p1", Submit("A")), (nodes[:2][-1].pid, Submit("B"))]
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that p1 leads in the first term, and has something to write."""
+    """AppendEntries in p1's name for term 1, with a command that no client submitted."""
     others = [node.pid for node in nodes][1:]
     return [("p1", pid, AppendEntries(1, 0, 0, ((1, "Z"),), 1)) for pid in others]
 
 
 terms = ever(Server, "state", "term", "voted_for")
 
-same_log = logs.same_log.known_as("RF.S4", "State Machine Safety")
+same_log = logs.same_log.known_as("RF.S4", "State Machine Safety", label="State Machine Safety")
 validity = logs.validity
 no_gaps = logs.no_gaps
 fresh = logs.fresh.known_as("RF.S5")
 
 
-@always("RF.S1", "Election Safety", sees=[terms])
+@always("RF.S1", "Election Safety", sees=[terms], label="Election Safety")
 def one_leader_per_term(system: System) -> Verdict:
     """At most one leader is elected in a term."""
     leaders: dict[Term, Pid] = {}
     for pid, (state, term, vote) in sorted(system.seen(terms), key=repr):
         # A leader that crashes as it steps down has the new term on disk, but not its own vote.
         if (state, vote) == ("leader", pid) and leaders.setdefault(term, pid) != pid:
-            return Clash(f"{leaders[term]} and {pid} both lead in term {term}")
+            return Clash(f"{leaders[term]} and {pid} are both leaders in term {term}")
     return True
 
 
-@always("RF.S2", "Log Matching")
+@always("RF.S2", "Log Matching", label="Log Matching")
 def log_matching(system: System) -> Verdict:
-    """If two logs have an entry of the same term in a slot, they are the same up to there."""
+    """If two logs have an entry of the same term in a slot, they are identical up to that slot."""
     for one, other in combinations(system.all(Server), 2):
         same = [i for i in one.log if i in other.log and one.term_at(i) == other.term_at(i)]
         for index in range(1, max(same, default=0) + 1):
             if one.log[index] != other.log[index]:
-                where = f"slot {index}, though not in slot {max(same)}"
+                where = f"slot {index}, but match in slot {max(same)}"
                 return Clash(f"the logs of {one.pid} and {other.pid} differ in {where}")
     return True
 
 
-@always("RF.S3", "Leader Completeness")
+@always("RF.S3", "Leader Completeness", label="Leader Completeness")
 def leaders_have_it_all(system: System) -> Verdict:
-    """What is committed is in the log of every leader of a later term."""
+    """A committed entry is in the log of every leader of a later term."""
     servers = system.up(Server)
     for leader, other in product(servers, servers):
         if leader.state == "leader" and other.term <= leader.term:
@@ -564,9 +573,9 @@ def leaders_have_it_all(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Progress")
 def committed(system: System) -> Verdict:
-    """All of the group that are up have the same log, all of it committed, and no command waits."""
+    """All running members have the same, fully committed log, and no command is queued."""
     servers = system.up(Server)
     group = max(servers, key=lambda server: server.last()).members() if servers else frozenset()
     up = [server for server in servers if server.pid in group]
@@ -576,7 +585,7 @@ def committed(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each server, with terms: ✓ committed, ? not known to be."""
+    """The log of each server, with terms: ✓ committed, ? not known to be committed."""
     servers = system.all(Server)
     entries = {
         s.pid: Map((i, f"{logs.command_label(c)} (t{t})") for i, (t, c) in s.log.items())
@@ -588,5 +597,5 @@ def logs_by_slot(system: System) -> Table:
 
 @showpiece(timers=2)
 def two_leaders(system: System) -> Verdict:
-    """Two leaders at once: the one of the older term has not heard of the newer one yet."""
+    """Two leaders at once: the leader of the older term has not yet seen the newer term."""
     return sum(server.state == "leader" for server in system.up(Server)) > 1

@@ -76,7 +76,7 @@ class Server(Careful):
     # ---- quorums
 
     def configurations(self) -> tuple[frozenset[Pid], ...]:
-        """C_old and C_new during joint consensus; otherwise the one current configuration."""
+        """Return C_old and C_new during joint consensus, or else the one current configuration."""
         for _, entry in reversed([*self.log.values()]):
             if isinstance(entry, Members):
                 return (entry.old, entry.servers) if isinstance(entry, Joint) else (entry.servers,)
@@ -86,11 +86,11 @@ class Server(Careful):
         return len(self.configurations()) == 2
 
     def members(self) -> frozenset[Pid]:
-        """Entries go to the servers of both configurations, and any of them may lead."""
+        """Return the servers of both configurations: all receive entries, and any may lead."""
         return frozenset().union(*self.configurations())
 
     def is_majority(self, servers: Iterable[Pid]) -> bool:
-        """Elections and commits need a separate majority of each configuration."""
+        """Return whether `servers` include a majority of each configuration."""
         return _is_quorum(frozenset(servers), *self.configurations())
 
     # ---- the two phases (figure 11)
@@ -207,7 +207,7 @@ committed = raft.committed
 logs_by_slot = raft.logs_by_slot
 
 
-@always()
+@always(label="Joint consensus before C_new")
 def joint_before_new(system: System) -> Verdict:
     """A log holds C_new only after a C_old,new that majorities of C_old and of C_new store."""
     servers = system.all(Server)
@@ -224,9 +224,9 @@ def joint_before_new(system: System) -> Verdict:
     return True
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Reconfiguration completes")
 def reconfigured(system: System) -> Verdict:
-    """All running members use the same single configuration, and no change is open."""
+    """All running members use the same single configuration, and no change is pending."""
     servers = system.up(Server)
     group = max(servers, key=lambda server: server.last()).members() if servers else frozenset()
     up = [server for server in servers if server.pid in group]

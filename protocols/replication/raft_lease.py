@@ -1,20 +1,21 @@
-"""Raft with a lease: a leader that answers reads alone, as long as nobody else can be elected.
+"""Raft with leader leases: linearizable reads without contacting a quorum.
 
-Promise  Raft, and at most one leader holds a lease at any time.  Up to the slot that it names, a
-         reader misses nothing that was committed when it asked.
-Model    That of Raft for the log.  For reads, the clocks of all servers run at a rate of 1, give or
-         take `rho`; their times need not agree.
-Why      A server that hears of a leader helps nobody else to be elected for a whole `timeout`.  So
-         if a majority has answered the leader, there can't be another one for that long: counted
-         from when the leader asked, and shorter by how far clocks may differ.  Elections need this
-         rule anyway, so that servers that were cut off do no harm when they come back.
-         There is one exception.  A leader that hands over lets its heir be elected at once, so it
-         can't have a lease any more in its term, not even if the heir does not seem to come.
-Roles    As in Raft with `prevote`.  The first `Confirm` makes the leader ask the others whether it
-         still leads, and gives it the lease.  Until that is over it answers at once.
-Cost     A read costs nothing but its own request and reply: 2 messages, 2 delays.  One read in each
-         `timeout` costs 2(n-1) messages and 2 delays more.
-Source   Ongaro's thesis (2014), section 6.4.1, and 4.2.3 for the rule about votes.
+Promise  Raft's guarantees hold, and at most one leader holds a lease at any time.  There are no
+         stale reads: the read index covers every entry committed before the read began.
+Model    The log needs only Raft's model.  Reads also need bounded clock drift: every clock runs at
+         a rate between 1 - `rho` and 1 + `rho`.  Clocks need not be synchronized.
+Why      After a message from the leader, a server grants no vote for a full `timeout`.  So once a
+         majority has acknowledged a heartbeat, no other leader can be elected for that long.  The
+         leader measures the lease from when it sent the heartbeat, and shortens it to allow for
+         drift.  Elections need this voting rule anyway, so that servers that rejoin after a
+         partition do not disrupt the leader.
+         Leadership transfer is the exception: the target can be elected at once.  So the leader
+         gives up its lease for the rest of the term, even if the transfer seems to fail.
+Roles    As in Raft with `prevote`.  On the first `Confirm`, the leader confirms its leadership with
+         heartbeats and acquires the lease.  Until the lease expires, it answers at once.
+Cost     A read costs only its request and reply: 2 messages, 2 delays.  One read per `timeout`
+         costs 2(n-1) more messages and 2 more delays.
+Source   Ongaro's thesis (2014), section 6.4.1, and 4.2.3 for the voting rule.
 """
 
 from dataclasses import field, replace
@@ -38,24 +39,24 @@ class RequestVoteNow(Message): term: Term; last_term: Term; last_index: Slot
 
 
 class Server(Careful):
-    """Obeys the leader that it hears, and uses the time that it gets as a leader."""
+    """A Raft server that withholds votes while a leader is active, and holds a lease as leader."""
 
-    timeout: Instant = field(kw_only=True)  # how long a leader may be silent
+    timeout: Instant = field(kw_only=True)  # the election timeout
     rho: Fraction = field(kw_only=True)
-    quiet: Deadline = Instant(0)  # until when it helps nobody to be elected
-    asked: Map[int, Moment] = Map()  # when it asked the others because of each read
+    quiet: Deadline = Instant(0)  # no votes are granted before this time
+    asked: Map[int, Moment] = Map()  # when the heartbeats for each read were sent
     lease: Deadline = Instant(0)
-    offered: bool = False  # has it told somebody else to lead?
+    offered: bool = False  # whether a leadership transfer began in this term
 
     def patience(self) -> Instant:
         return self.timeout
 
     def recover(self) -> None:
-        """It has forgotten whom it has heard, and when."""
+        """Withhold votes for a full timeout, since the last contact with a leader is forgotten."""
         self.quiet = self.local_time() + self.timeout
         super().recover()
 
-    # ---- one leader at a time
+    # ---- withholding votes (thesis, 4.2.3)
 
     def follow(self, leader: Pid) -> None:
         self.quiet = self.local_time() + self.timeout
@@ -66,7 +67,7 @@ class Server(Careful):
 
     @upon(ElectionTimeout)
     def time_out(self) -> None:
-        """It may have heard of the leader since the timer was set."""
+        """Postpone the election if the leader has been in contact since the timer was set."""
         if self.state != "leader" and self.hears_leader():
             self.set_timer(ElectionTimeout(), after=self.quiet - self.local_time())
         else:
@@ -74,16 +75,16 @@ class Server(Careful):
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
-        """Ignore even the term of a candidate while there is a leader."""
+        """Ignore the request, including its term, while a leader is active (thesis, 4.2.3)."""
         if not self.hears_leader():
             super().vote(src, term, last_term, last_index)
 
     def begin_term(self) -> None:
-        """A lease is for one term."""
+        """Discard the lease, which is valid for one term only."""
         super().begin_term()
         self.asked, self.lease, self.offered = Map(), Instant(0), False
 
-    # ---- unless it hands over
+    # ---- leadership transfer
 
     @upon(Transfer)
     def transfer(self, to: Pid) -> None:
@@ -93,7 +94,7 @@ class Server(Careful):
 
     @upon(TimeoutNow)
     def take_over(self, src: Pid, term: Term) -> None:
-        """Tell the others that they need not wait for the leader."""
+        """Request votes that may be granted although a leader is active (thesis, 4.2.3)."""
         if term == self.term and self.state == "follower":
             self.begin_term()
             self.send(RequestVoteNow(self.term, *self.last()), to=self.others())
@@ -110,22 +111,22 @@ class Server(Careful):
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:
-        """With a lease it knows how far the log is committed; else it has to ask."""
+        """Return the commit index at once under a lease; otherwise confirm leadership first."""
         now = self.local_time()
         if self.has_lease_at(now):
             self.output(Confirmed(number, self.commit_index))
         else:
-            self.asked = Map({number: now}) | self.asked  # if it was asked before, that counts
+            self.asked = Map({number: now}) | self.asked  # a retry keeps the earlier time
             super().confirm(number)
 
     def answer(self, number: int) -> None:
-        """A majority that has answered elects nobody else for a while."""
+        """Extend the lease once a majority has acknowledged the heartbeat (thesis, 6.4.1)."""
         super().answer(number)
         if number not in self.reads:
             self.lease = max(self.lease, self.expires(self.asked[number]))
 
     def expires(self, asked: Instant) -> Instant:
-        """The others began to count later, maybe by faster clocks."""
+        """Return when the lease expires, allowing for followers whose clocks run faster."""
         return asked + self.timeout * (1 - self.rho) / (1 + self.rho)
 
     def __pane__(self) -> Pane:
@@ -137,15 +138,15 @@ label_as(RequestVoteNow, "term {term} · last #{last_index} of term {last_term}"
 
 
 def setup(n: int = 3, timeout: Instant = Instant(10), rho: Fraction = Fraction(0)) -> Nodes:
-    """Servers p1.. pn that do without a leader for `timeout`."""
+    """Servers p1.. pn with the election timeout `timeout` and clock drift of at most `rho`."""
     if n < 1 or timeout <= 0 or not 0 <= rho < 1:
-        raise ValueError("a lease needs a server, a timeout, and clocks that go on")
+        raise ValueError("n must be at least 1, timeout positive, and 0 <= rho < 1")
     p = pids("p", n)
     return [Server(pid, frozenset(p), True, timeout=timeout, rho=rho) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """As Raft, with clocks that drift no more than the servers allow for."""
+    """Raft's model, with clock drift bounded by `rho`."""
     rho = next(node.rho for node in nodes if isinstance(node, Server))
     return replace(raft.model(nodes), timing="timed", drift=rho)
 
@@ -165,18 +166,18 @@ logs_by_slot = raft.logs_by_slot
 fresh = logs.fresh.known_as("RF.S5", needs=TRUST | {"drift"})
 
 
-@always(needs=TRUST | {"drift"})
+@always(needs=TRUST | {"drift"}, label="Lease exclusivity")
 def one_leader_with_a_lease(system: System) -> Verdict:
-    """While a leader has a lease, nobody else leads in a later term."""
+    """While a leader holds a lease, there is no leader of a later term."""
     leaders = [server for server in system.up(Server) if server.state == "leader"]
     for old, new in permutations(leaders, 2):
         if old.term < new.term and old.has_lease_at(system.local_time(old.pid)):
-            return Clash(f"{old.pid} has a lease, and {new.pid} leads in term {new.term}")
+            return Clash(f"{old.pid} holds a lease while {new.pid} leads in term {new.term}")
     return True
 
 
 @picture()
 def lease(system: System) -> Table:
-    """Who believes that it has the lease, by its own clock."""
+    """The servers that hold the lease according to their own clocks."""
     owners = [s.pid for s in system.up(Server) if s.has_lease_at(system.local_time(s.pid))]
     return lease_table(system, [s.pid for s in system.all(Server)], owners)

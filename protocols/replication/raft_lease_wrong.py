@@ -1,4 +1,4 @@
-"""Raft with a lease gone wrong: leaders that believe in a lease though others may be elected."""
+"""Known bugs of Raft's leases: a leader relies on its lease while another can be elected."""
 
 from playground.protocol import Instant, Pid, breaks, upon
 from protocols.replication import raft
@@ -8,8 +8,9 @@ from protocols.replication.raft_lease import Server
 
 @breaks("one_leader_with_a_lease", "RF.S5", search="rf_lease_in_transfer --until 2 --horizon 1")
 class LeaseInTransfer(Server):
-    """A leader that hands over goes on reading by its lease, for the end of which its heir does not
-    wait."""
+    """A leader keeps serving lease reads during a leadership transfer, although the target does not
+    wait for the lease to expire.
+    """
 
     @upon(Transfer)
     def transfer(self, to: Pid) -> None:
@@ -18,8 +19,9 @@ class LeaseInTransfer(Server):
 
 @breaks("one_leader_with_a_lease", "RF.S5", search="rf_vote_after_restart --until 2 --horizon 1")
 class VoteAfterRestart(Server):
-    """A server that comes back from a crash does not know that it has just heard of a leader, and
-    helps to elect somebody else."""
+    """A recovered server forgets its recent contact with the leader, and votes for another
+    candidate at once.
+    """
 
     def recover(self) -> None:
         Careful.recover(self)
@@ -27,8 +29,7 @@ class VoteAfterRestart(Server):
 
 @breaks("one_leader_with_a_lease", "RF.S5", search="rf_slow_clock --until 2 --horizon 1")
 class FullTimeout(Server):
-    """The leader takes its clock to be as fast as all others, though it is known that clocks
-    drift."""
+    """The leader does not shorten its lease to allow for clock drift."""
 
     def expires(self, asked: Instant) -> Instant:
         return asked + self.timeout
@@ -36,7 +37,9 @@ class FullTimeout(Server):
 
 @breaks("committed", search="rf_no_check_quorum --until 2 --horizon 5")
 class NoCheckQuorum(Server):
-    """A leader goes on though no majority answers it.  Whoever hears it elects nobody else."""
+    """A leader does not step down when no majority responds.  Followers that still receive its
+    heartbeats refuse to elect another.
+    """
 
     @upon(ElectionTimeout)
     def time_out(self) -> None:

@@ -202,7 +202,7 @@ fresh = raft.fresh
 one_leader_per_term = raft.one_leader_per_term
 
 
-@always(sees=[logs.commits])
+@always(sees=[logs.commits], label="Snapshot consistency")
 def state_matches_log(system: System) -> Verdict:
     """Every snapshot and state machine is the result of the committed commands up to its index."""
     commands = dict(sorted(((c.slot, c.command) for _, c in system.seen(logs.commits)), key=repr))
@@ -217,20 +217,22 @@ def state_matches_log(system: System) -> Verdict:
     return True
 
 
-@always(sees=[logs.commits, restores])
+@always(sees=[logs.commits, restores], label="Gap-free log")
 def no_gaps(system: System) -> Verdict:
     """A server commits a slot only after it has committed or restored the previous one."""
     done = {(pid, commit.slot) for pid, commit in system.seen(logs.commits)}
     known = done | {(pid, restored.slot) for pid, restored in system.seen(restores)}
     for pid, slot in sorted(done):
         if slot > 1 and (pid, slot - 1) not in known:
-            return Clash(f"{pid} commits slot {slot}, and not slot {slot - 1}")
+            return Clash(f"{pid} commits slot {slot} but not slot {slot - 1}")
     return True
 
 
-@always("RF.S2", "Log Matching")
+@always("RF.S2", "Log Matching", label="Log Matching")
 def log_matching(system: System) -> Verdict:
-    """If two logs have an entry of the same term in a slot, what both retain up to there agrees."""
+    """If two logs have an entry of the same term in a slot, their retained entries up to that slot
+    are identical.
+    """
     for one, other in combinations(system.all(Server), 2):
         shared = [i for i in one.log if i in other.log]
         last = max((i for i in shared if one.log[i][0] == other.log[i][0]), default=0)
@@ -240,7 +242,7 @@ def log_matching(system: System) -> Verdict:
     return True
 
 
-@always("RF.S3", "Leader Completeness")
+@always("RF.S3", "Leader Completeness", label="Leader Completeness")
 def leaders_have_it_all(system: System) -> Verdict:
     """A committed entry is in the log or the snapshot of every leader of a later term."""
     for leader, other in product(system.up(Server), repeat=2):
@@ -258,9 +260,9 @@ def _terms(server: Server) -> dict[Slot, Term]:
     return {server.snapshot.last_index: server.snapshot.last_term} | terms
 
 
-@eventually(lasting=False)
+@eventually(lasting=False, label="Progress")
 def committed(system: System) -> Verdict:
-    """All running members have applied the same log to its end, and no command waits."""
+    """All running members have applied the same log to its end, and no command is queued."""
     servers = system.up(Server)
     group = max(servers, key=lambda server: server.last()).members() if servers else frozenset()
     up = [server for server in servers if server.pid in group]
@@ -270,7 +272,7 @@ def committed(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The snapshot and remaining log of each server: ✓ committed, ? not known to be."""
+    """The snapshot and remaining log of each server: ✓ committed, ? not known to be committed."""
     table, servers = raft.logs_by_slot.draw(system), system.all(Server)
     assert isinstance(table, Table)
     used = {str(index) for server in servers for index in server.log}

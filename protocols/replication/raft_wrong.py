@@ -1,4 +1,4 @@
-"""Raft gone wrong: each rule of figure 2 that looks as if one could do without it."""
+"""Known bugs of Raft: each drops a rule that looks unnecessary."""
 
 from playground.protocol import Map, Pid, breaks, upon
 from playground.protocol.logs import Confirm, Slot
@@ -10,8 +10,9 @@ TWO_TERMS = "--set n=3 --set noop=false --ask 'p1 Submit command=A' --timers 2 "
 
 @breaks("RF.S4", "RF.S3", search="rf_figure8 --until 4 --timers 1")
 class CountOldTerms(Server):
-    """The leader takes an entry of an older term for committed as soon as a majority has it (figure
-    8).  The next leader may not have it, and overwrite it."""
+    """The leader commits an entry of an earlier term as soon as a majority stores it (figure 8).  A
+    later leader may lack the entry and overwrite it.
+    """
 
     def commit_what_many_have(self) -> None:
         for index in range(len(self.log), self.commit_index, -1):
@@ -22,14 +23,16 @@ class CountOldTerms(Server):
 
 @breaks("RF.S1", search="--set n=3 --timers 2 --crashes 1")
 class ForgetVote(Server):
-    """A server does not write its vote to disk.  After a crash it votes again in the same term."""
+    """A server does not persist its vote.  After a crash it votes again in the same term."""
 
     voted_for: Pid | None = None
 
 
 @breaks("RF.S3", search=TWO_TERMS)
 class AnyLogWins(Server):
-    """A server votes for anybody who asks first, whatever is in its log."""
+    """A server votes for the first candidate that asks, without checking that its log is up to
+    date.
+    """
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
@@ -42,8 +45,9 @@ class AnyLogWins(Server):
 
 @breaks("RF.S3", search="rf_old_append --until 2 --timers 1")
 class AlwaysCut(Server):
-    """A server makes its log end where the message of the leader ends.  A message that comes late
-    cuts off what it has acknowledged since."""
+    """A follower always truncates its log after the entries that it receives.  A delayed
+    AppendEntries deletes entries that the follower has already acknowledged.
+    """
 
     def store(self, prev_index: Slot, entries: tuple[Entry, ...]) -> None:
         kept = Map((i, e) for i, e in self.log.items() if i <= prev_index)
@@ -52,9 +56,10 @@ class AlwaysCut(Server):
 
 @breaks("RF.S3", search="rf_membership --until 2 --timers 1")
 class ChangeAtOnce(Server):
-    """A new leader changes the group before it has committed anything.  It may not know of a change
-    that another leader has begun, and then two majorities have no server in common (found in 2015,
-    a year after the rule was published)."""
+    """A new leader starts a membership change before it has committed an entry of its term.  It may
+    be unaware of a change begun by another leader, so two majorities can be disjoint (found in
+    2015, a year after the algorithm was published).
+    """
 
     def may_change(self) -> bool:
         return True
@@ -62,8 +67,9 @@ class ChangeAtOnce(Server):
 
 @breaks("RF.S5", search="rf_read_before_noop --until 2 --timers 1")
 class ReadBeforeNoop(Server):
-    """A new leader confirms reads at once.  It has all that is committed, but does not know yet how
-    much of its log that is."""
+    """A new leader confirms reads before its no-op is committed.  It has every committed entry, but
+    its commit index may be stale.
+    """
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:
@@ -75,7 +81,7 @@ class ReadBeforeNoop(Server):
 
 @breaks("RF.S5", search="rf_old_acks --until 2 --timers 1")
 class OldAcks(Server):
-    """The leader counts any answer to a heartbeat, also one from before the read was asked for."""
+    """The leader counts every heartbeat reply, even to a heartbeat sent before the read began."""
 
     @upon(HeartbeatReply)
     def hear(self, src: Pid, term: Term, read: int) -> None:

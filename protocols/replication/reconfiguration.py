@@ -1,19 +1,19 @@
-"""Reconfiguration: a Multi-Paxos that replaces its acceptors by a command like any other.
+"""Paxos reconfiguration: membership changes as ordinary commands in a Multi-Paxos log.
 
-Promise  That of Multi-Paxos, while old servers go and new ones come.
-Model    That of Multi-Paxos.  For progress, a majority has to be up of the acceptors of every slot
-         that is not decided yet.
-Why      Everybody has to agree on who votes in a slot before anybody votes there.  So the acceptors
-         of a slot are those that the log named `alpha` slots before it, and a leader opens a slot
-         only when it knows the log up to there.  That is why at most alpha slots are open at once.
-         A promise to a new leader counts in a slot only if it comes from a majority of the
-         acceptors of that slot.
-Compare  Raft's change of the group counts as soon as it is in a log, and its entries need not wait
-         for each other.  But it may only add or remove one server at a time.
-Roles    p1, p2, .. are servers as in Multi-Paxos, of which the first ones are the acceptors.
-         `Submit command=Acceptors({p2,p3,p4})` replaces them, from alpha slots later on.  To make
-         that happen soon, submit commands that do nothing.
-Cost     As Multi-Paxos, but for READ, which goes to all servers.
+Promise  The guarantees of Multi-Paxos hold while servers leave and join.
+Model    As in Multi-Paxos.  Progress needs a running majority of the acceptors of every undecided
+         slot.
+Why      All servers must agree on a slot's acceptors before any of them votes in it.  So the
+         acceptors of slot i are determined by the log up to slot i - `alpha`, and a leader proposes
+         in slot i only once it knows that prefix.  At most alpha slots are therefore undecided at
+         once.  A new leader may propose in a slot only with promises from a majority of that slot's
+         acceptors.
+Compare  In Raft a membership change takes effect as soon as it is in a log, and entries need not
+         wait for each other.  But each change may add or remove only one server.
+Roles    p1, p2, .. are Multi-Paxos servers, the first of which are the initial acceptors.  `Submit
+         command=Acceptors({p2,p3,p4})` replaces the acceptors alpha slots later.  To make the
+         change take effect sooner, submit no-op commands.
+Cost     As in Multi-Paxos, except that READ goes to all servers.
 Source   Lamport, "The Part-Time Parliament" (1998), section 3.3.6, and "Paxos Made Simple" (2001);
          Lamport, Malkhi and Zhou, "Reconfiguring a State Machine" (2010).
 """
@@ -28,40 +28,40 @@ from protocols.replication.multi_paxos import Ballot, Gather, Read, Vote
 
 
 class Acceptors(Record):
-    """A command: these vote from alpha slots later on."""
+    """A reconfiguration command: these servers become the acceptors alpha slots later."""
 
     servers: frozenset[Pid]
 
 
 class Server(multi_paxos.Server):
-    """A server of Multi-Paxos; `window` is alpha."""
+    """A Multi-Paxos server that reads its configuration from the log; `window` is alpha."""
 
     founders: frozenset[Pid] = field(kw_only=True)
 
     def acceptors(self, slot: Slot) -> tuple[Pid, ...]:
-        """Those that the log named last, up to alpha slots before this one."""
+        """Return the latest configuration decided at least alpha slots before `slot`."""
         known = [self.log.get(i) for i in range(1, slot - self.window + 1)]
         named = [command.servers for command in known if isinstance(command, Acceptors)]
         return tuple(sorted(named[-1] if named else self.founders))
 
     def last_slot(self) -> Slot:
-        """Up to here it knows who votes."""
+        """Return the last slot whose acceptors are known."""
         return self.done + self.window
 
     def has_promises(self, slot: Slot) -> bool:
-        """Does a majority of its acceptors obey no older leader?"""
+        """Return whether a majority of the slot's acceptors has promised the current ballot."""
         acceptors = self.acceptors(slot)
         return len(self.gathered.keys() & {*acceptors}) > len(acceptors) // 2
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, votes: Map[Slot, Vote]) -> None:
-        """Each promise may be the one that another slot has waited for."""
+        """Record the promise, which may complete the quorum for a further slot."""
         if ballot == self.ballot and self.phase != "following":
             self.gathered |= {src: votes}
             self.serve()
 
     def serve(self) -> None:
-        """Open one slot after the other: with what may be chosen there, or a command that waits."""
+        """Propose in slot order: a command that may already be chosen, or else a queued one."""
         if self.leader != self.pid:
             super().serve()
             return
@@ -79,7 +79,7 @@ class Server(multi_paxos.Server):
                 self.impose(slot, self.waiting[0])
 
     def repeat(self) -> None:
-        """New acceptors may not have heard of you yet."""
+        """Also repeat phase 1 for servers that have not promised, such as new acceptors."""
         super().repeat()
         if self.phase == "leading":
             missing = set(self.servers) - set(self.gathered)
@@ -99,22 +99,24 @@ def setup(
     alpha: int = 1,
     omega: Layers = Layers("detectors/scripted"),
 ) -> Nodes:
-    """Servers p1.. pn over a detector that names a leader; the first ones are the acceptors."""
+    """Servers p1.. pn over the leader detector `omega`.  The first `acceptors` of them form the
+    initial configuration.
+    """
     if not 1 <= acceptors <= n or alpha < 1:
-        raise ValueError("it takes an acceptor, no more acceptors than servers, and alpha >= 1")
+        raise ValueError("acceptors must be between 1 and n, and alpha at least 1")
     p = tuple(omega)
     first = frozenset(p[:acceptors])
     return [Server(pid, p, alpha, Instant(20), omega[pid], founders=first) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority of the first acceptors may be down at once."""
+    """A minority of the initial acceptors may be down at once."""
     founders = {pid for node in nodes if isinstance(node, Server) for pid in node.founders}
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(founders) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """The last server takes the place of the first acceptor."""
+    """Submit two commands, and replace the first acceptor with the last server."""
     founders = frozenset(pid for node in nodes if isinstance(node, Server) for pid in node.founders)
     change = Acceptors(founders - {nodes[0].pid} | {nodes[-1].pid})
     return [*multi_paxos.workload(nodes), ("p1", Submit(change))]

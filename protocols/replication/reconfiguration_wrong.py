@@ -1,4 +1,4 @@
-"""Reconfiguration gone wrong: votes of those who have no vote there."""
+"""Known bugs of Paxos reconfiguration: quorums from the wrong configuration."""
 
 from playground.protocol import breaks
 from playground.protocol.logs import Slot
@@ -11,8 +11,9 @@ from protocols.replication.reconfiguration import Server
     "--ask 'p4 Submit command=y'",
 )
 class WideWindow(Server):
-    """The leader opens one slot more than it may.  The last command that it does not know yet may
-    have replaced the acceptors of that slot."""
+    """The leader proposes one slot beyond the alpha window.  A command that it has not learned yet
+    may have changed the acceptors of that slot.
+    """
 
     def last_slot(self) -> Slot:
         return super().last_slot() + 1
@@ -20,7 +21,7 @@ class WideWindow(Server):
 
 @breaks("MP.S2", search="mp_old_promises --until 2 --timers 0")
 class AnyPromise(Server):
-    """The leader takes promises of the old acceptors for promises of the new ones."""
+    """The leader counts promises from the old acceptors as a quorum of the new configuration."""
 
     def has_promises(self, slot: Slot) -> bool:
         return super().has_promises(self.done if self.done else slot)

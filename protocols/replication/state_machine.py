@@ -1,24 +1,24 @@
-"""State machine: replicas of an object that carry out the same log, and so remain the same.
+"""State machine replication: replicas apply the same log and so reach the same state.
 
-Promise  A service that behaves as a single copy of an object that never fails: it is linearizable,
-         and every request of a client takes effect exactly once, however often the client has to
-         repeat it.  A client that goes on asking is answered.
-Model    That of the log below.  Clients crash, too, and then nobody knows whether their last
-         request takes effect.
-Why      An object that is deterministic ends in the same state wherever the same operations are
-         carried out in the same order, and that order is what a replicated log gives.  But a client
-         that hears nothing can't know whether its request or only the answer is lost.  So it asks
-         again, perhaps another replica, and the request may get two slots.  Each replica remembers
-         the last request of each client, with its result.  That memory is part of the state, so all
-         of them skip the same copies.
-Roles    p1, p2, .. are replicas over `order`, any log that servers share: Multi-Paxos, unless you
-         choose another one.  c1, c2, .. call operations: `Call f=add value=1`.  A client asks one
-         replica, and when `Resend` fires, the next one.
-         With reads "confirmed" what only reads gets no slot: the log says how far the replica has
-         to be.  Not every log can do that.
-Cost     2 messages and 2 delays more than the log.  If the client asks the leader of Multi-Paxos,
-         Viewstamped Replication or Raft, that makes 2n messages and 4 delays with n servers, and
-         n-1 messages more if the others are told of the commit separately.
+Promise  Linearizability: the service behaves like a single copy of the object that never fails.
+         Every request takes effect exactly once, however often the client retries it.  A client
+         that keeps retrying receives a reply.
+Model    That of the underlying log.  Clients may also crash, in which case their last request may
+         or may not take effect.
+Why      Replicas of a deterministic object reach the same state if they apply the same operations
+         in the same order, and a replicated log provides that order.  But a client that receives no
+         reply cannot tell whether the request or the reply was lost.  It retries, perhaps at
+         another replica, so the request may occupy two slots.  For deduplication, each replica
+         keeps a session per client: its last request and the result.  Sessions are part of the
+         replicated state, so all replicas skip the same duplicates.
+Roles    p1, p2, .. are replicas over `order`, which can be any replicated log and is Multi-Paxos by
+         default.  Clients c1, c2, .. call operations: `Call f=add value=1`.  A client contacts one
+         replica, and tries the next when `Resend` fires.
+         With reads "confirmed", read-only operations bypass the log: the log supplies a read index
+         that the replica must reach first.  Not every log supports this.
+Cost     2 messages and 2 delays more than the log.  If the client contacts the leader of
+         Multi-Paxos, Viewstamped Replication or Raft, the total is 2n messages and 4 delays with n
+         servers, plus n-1 messages if the commit is announced separately.
 Source   Lamport, "Time, Clocks" (1978); Schneider, "Implementing Fault-Tolerant Services Using the
          State Machine Approach" (1990); "Fault-Tolerant Distributed Services and Paxos" (lecture,
          INF346, 2015).
@@ -45,17 +45,17 @@ class Resend(Timer):                     pass
 
 
 class Client(services.Client):
-    """Asks until it is answered."""
+    """A client that retries each request until it receives a reply."""
 
     replicas: tuple[Pid, ...]
-    patience: Instant  # how long it waits, where there is time
+    patience: Instant  # the retry timeout, in timed models
     asked: Request | None = None
-    number: int = stable(0)  # of its requests, over all its lives
-    at: int = 0  # which replica it asks
+    number: int = stable(0)  # the latest request number
+    at: int = 0  # the index of the replica to contact
 
     @upon(Call)
     def call(self, f: str, value: Value = None) -> None:
-        """A new request, in place of one that it may have begun."""
+        """Send a new request, abandoning any pending one."""
         self.number += 1
         self.asked = Request(self.pid, self.number, f, value)
         self.ask()
@@ -67,7 +67,7 @@ class Client(services.Client):
 
     @upon(Resend)
     def resend(self) -> None:
-        """Is the replica dead, or is a message lost?  The same request goes to the next one."""
+        """Retry at the next replica, since the last one may have crashed or a message was lost."""
         self.at = (self.at + 1) % len(self.replicas)
         self.ask()
 
@@ -87,18 +87,18 @@ class Client(services.Client):
 
 
 class Replica(Role):
-    """Carries out what the log says."""
+    """A replica that applies the committed commands in log order."""
 
     object: Kind
     order: Role = layer()
     state: Any = initially(lambda self: OBJECTS[self.object].initial)
-    slot: Slot = 0  # the last one that it has carried out
-    last: Map[Pid, Reply] = Map()  # what it told, or would tell, each client last
-    waiting: frozenset[Request] = frozenset()  # for their turn
+    slot: Slot = 0  # the last slot applied
+    last: Map[Pid, Reply] = Map()  # sessions: the latest reply for each client
+    waiting: frozenset[Request] = frozenset()  # submitted here but not yet committed
 
     @upon(Request)
     def serve(self, src: Pid, client: Pid, number: int, f: str, value: Value) -> None:
-        """Have it written to the log, unless the answer is known already."""
+        """Submit the request to the log, or resend the cached reply if it was already applied."""
         if self.is_done(client, number):
             self.send(self.last[client], to=client)
         else:
@@ -111,7 +111,7 @@ class Replica(Role):
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
-        """The next command.  Skip a no-op, and what is done already; answer your own clients."""
+        """Apply the command unless it is a no-op or duplicate.  Reply if it was submitted here."""
         self.slot = slot
         if isinstance(command, Request) and not self.is_done(command.client, command.number):
             client, number, f, value = command
@@ -135,15 +135,15 @@ class Replica(Role):
 
 
 class Reader(Replica):
-    """Answers what only reads without writing it to the log."""
+    """A replica that serves read-only operations without writing them to the log."""
 
-    reading: Map[int, Request] = Map()  # by the number of the question
-    readable: Map[int, Slot] = Map()  # how far it has to be for the answer
+    reading: Map[int, Request] = Map()  # pending reads, by `Confirm` number
+    readable: Map[int, Slot] = Map()  # the read index of each confirmed read
     questions: int = stable(0)
 
     @upon(Request)
     def serve(self, src: Pid, client: Pid, number: int, f: str, value: Value) -> None:
-        """Ask the log how far you have to be."""
+        """For a read-only request, ask the log for a read index.  Submit any other request."""
         if services.reads(self.object, f, value):
             self.questions += 1
             self.reading |= {self.questions: Request(client, number, f, value)}
@@ -162,7 +162,7 @@ class Reader(Replica):
         self.answer()
 
     def answer(self) -> None:
-        """Read for all those for whom you have come far enough."""
+        """Answer every pending read whose read index has been applied."""
         for question, slot in self.readable.items():
             if slot <= self.slot:
                 client, number, f, value = self.reading[question]
@@ -184,7 +184,7 @@ def setup(
     reads: Literal["logged", "confirmed"] = "logged",
     patience: Instant = Instant(20),
 ) -> Nodes:
-    """Clients c1.., and replicas p1.. over a log that they share."""
+    """Clients c1.., and replicas p1.. pn over the replicated log `order`."""
     if patience < 0:
         raise ValueError("patience must not be negative")
     if clients < 1 or n < 1:
@@ -195,13 +195,13 @@ def setup(
         raise ValueError(f"{order.protocol} discards commands that replicas need; use raft")
     role = Replica if reads == "logged" else Reader
     if reads == "confirmed" and not all(Confirm in part.handlers for part in order.values()):
-        raise ValueError(f"{order.protocol} confirms no reads")
+        raise ValueError(f"{order.protocol} cannot confirm reads; use reads=logged")
     c = [Client(pid, object, tuple(order), patience) for pid in pids("c", clients)]
     return [*c, *(role(pid, object, below) for pid, below in order.items())]
 
 
 def model(nodes: Nodes) -> Model:
-    """As the log below; any number of clients may crash."""
+    """The model of the underlying log.  Any number of clients may crash."""
     servers = [node for node in nodes if isinstance(node, Replica)]
     return Model(
         links=("lossy", "duplicating", "reordering"),
@@ -211,7 +211,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If the log has to be told who leads, it is p1."""
+    """Add 1 and 2 to the counter.  If the log has a scripted Omega, appoint p1 first."""
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     second = "c2" if isinstance(nodes[1], Client) else "c1"
     asks = [("c1", Call("add", 1)), (second, Call("add", 2))]
@@ -224,8 +224,8 @@ answered = services.answered.known_as("SM.L1")
 operations_over_time = services.operations_over_time
 
 
-@always("SM.S1")
+@always("SM.S1", label="Replica consistency")
 def same_state(system: System) -> Verdict:
-    """Replicas that have come to the same slot are in the same state."""
+    """Replicas that have applied the log up to the same slot are in the same state."""
     held = ((r.slot, r.pid, (r.state, r.last)) for r in system.all(Replica))
     return at_most_one_per("slot", "holds", held)

@@ -1,4 +1,4 @@
-"""State machines gone wrong: what turns replicas of one object into several objects."""
+"""Known bugs of state machine replication: the replicas stop behaving like a single object."""
 
 from playground.protocol import Pid, breaks, services, upon
 from playground.protocol.logs import Command, Committed, Slot
@@ -10,8 +10,7 @@ ADD = "--set clients=1 --ask 'p1 Appoint who=p1' --ask 'c1 Call f=add value=1' "
 
 @breaks("SM.S3", "SM.S2", search=ADD + "--set n=1 --duplicates 1 --timers 0")
 class NoSessions(Replica):
-    """A replica does not remember whom it has served: if a client repeats its request, it takes
-    effect again."""
+    """A replica keeps no client sessions, so a retried request takes effect again."""
 
     def is_done(self, client: Pid, number: int) -> bool:
         return False
@@ -19,8 +18,9 @@ class NoSessions(Replica):
 
 @breaks("SM.S1", "SM.S3", search=ADD + "--ask 'p2 Appoint who=p1' --set n=2 --timers 1")
 class OwnSessions(Replica):
-    """A replica remembers only those whom it has served itself, as if that memory were no part of
-    the replicated state.  So one skips a copy that another one carries out."""
+    """A replica keeps sessions only for the clients that it served, instead of replicating them.
+    One replica then skips a duplicate that another applies.
+    """
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
@@ -36,8 +36,9 @@ class OwnSessions(Replica):
     "--ask 'c2 Call f=read value=-' --timers 1",
 )
 class LocalReads(Replica):
-    """A replica answers from its own copy what only reads: it may not know yet what others have
-    committed."""
+    """A replica answers reads from its local state, which may be missing committed commands: a
+    stale read.
+    """
 
     @upon(Request)
     def serve(self, src: Pid, client: Pid, number: int, f: str, value: Value) -> None:
@@ -53,8 +54,9 @@ class LocalReads(Replica):
     search="--set n=1 --ask 'c1 Call f=add value=1' --ask 'c2 Call f=add value=2' --timers 0",
 )
 class AnswerFirst(Replica):
-    """A replica answers as soon as it has the request, from the state that it has then.  Others may
-    come before it in the log."""
+    """A replica replies at once from its current state, although other requests may precede this
+    one in the log.
+    """
 
     @upon(Request)
     def serve(self, src: Pid, client: Pid, number: int, f: str, value: Value) -> None:

@@ -1,31 +1,31 @@
-"""Viewstamped Replication: a log in memory, whose leader is the one whose turn it is.
+"""Viewstamped Replication: an in-memory replicated log with a rotating primary.
 
-Promise  All replicas write the same commands to the same slots, and each of them learns the slots
-         in order.  What is committed stays so, though no log is on any disk.
-Model    Asynchronous.  Messages are lost, delayed, reordered and duplicated.  Replicas crash, and
-         come back with the number of their view only.  Nobody lies.  At most f of the 2f+1 replicas
-         are down or recovering at once: if more forget at the same time, nobody can go on, for
-         ever.  With disk=true nobody forgets anything, for a disk write at each replica.
-Why      What is committed is in the memory of f+1 replicas.  A new primary asks f+1 replicas for
-         their logs, so one of these has it.  It takes the log from the latest view in which one of
-         them worked, and of several the longest.
-         A replica that has lost its memory must not count before it has asked the others, or a
-         majority of the forgetful could decide anything.
-Compare  In Multi-Paxos and Raft a leader is elected, and each server writes to its disk before it
-         answers.  Here the view decides who leads, and the memories of the others stand in for the
-         disk.  A new primary gets whole logs and sends one; in Raft only what is missing is sent.
-Roles    p1, p2, .. are replicas; in view v the primary is number v modulo n.  `Submit` gives a
-         replica a command, which it passes on to the primary.  While the view changes a command is
-         lost, and has to be submitted again, as the clients of `state_machine` do.  `ViewTimeout`
-         means that a backup has waited too long for the primary; `Repeat` repeats what got no
-         answer.
-Cost     For each command 2(n-1) messages, 2 delays until the primary knows, and no disk write; the
-         others learn of it with the next message.  A change of view takes 3 delays until the new
-         primary leads.  If only the old one is down, 2n-3 of its messages have a log in them.
-Source   Oki and Liskov, "Viewstamped Replication" (1988); Liskov and Cowling, "Viewstamped
-         Replication Revisited" (2012), whose rules these are.  There not even the view is on disk,
-         and then a replica can forget that it has taken part in a change of view: Michael, Ports,
-         Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage" (2017).
+Promise  All replicas commit the same commands in the same slots, in slot order.  A committed
+         command is never lost, although no log is written to disk.
+Model    Asynchronous.  Messages may be lost, delayed, reordered and duplicated.  Replicas crash and
+         recover with only their view number.  No Byzantine faults.  At most f of the 2f+1 replicas
+         are down or recovering at once; if more lose their state, the system blocks forever.  With
+         disk=true no state is lost, at the cost of a disk write at each replica.
+Why      A committed command is in the memory of f+1 replicas.  In a view change, the new primary
+         collects the logs of f+1 replicas, so one of them has the command.  It adopts the log with
+         the latest normal view, and the longest such log if there are several.
+         A replica that has lost its state must complete the recovery protocol before it joins a
+         quorum.  Otherwise a majority of such replicas could overwrite committed commands.
+Compare  Multi-Paxos and Raft elect a leader, and each server writes to disk before it replies.
+         Here the view number determines the primary, and the other replicas' memory replaces the
+         disk.  A new primary receives whole logs and sends one; Raft sends only missing entries.
+Roles    p1, p2, .. are replicas; the primary of view v is replica number v modulo n.  `Submit`
+         gives a replica a command, which it forwards to the primary.  A command submitted during a
+         view change is lost and must be resubmitted, as the clients of `state_machine` do.
+         `ViewTimeout` makes a backup suspect the primary.  `Repeat` retransmits unanswered
+         messages.
+Cost     Per command: 2(n-1) messages, 2 delays until the primary commits, and no disk write;
+         backups learn of the commit with the next message.  A view change takes 3 delays until the
+         new primary serves.  If only the old primary is down, 2n-3 of its messages carry a log.
+Source   Oki and Liskov, "Viewstamped Replication" (1988).  The rules follow Liskov and Cowling,
+         "Viewstamped Replication Revisited" (2012).  That paper does not even persist the view, so
+         a replica can forget that it took part in a view change: see Michael, Ports, Sharma and
+         Szekeres, "Recovering Shared Objects Without Stable Storage" (2017).
 """
 
 from typing import Annotated, Literal
@@ -60,7 +60,7 @@ class ViewTimeout(Timer, duration=30): pass
 
 
 class Replica(Role):
-    """Primary or backup, as the view has it."""
+    """A primary or a backup, depending on the view."""
 
     replicas: tuple[Pid, ...]
     view: View = stable(0)
@@ -68,23 +68,23 @@ class Replica(Role):
     status: Status = "normal"
     log: Log = Map()
     commit: Slot = 0
-    normal: View = 0  # the last view in which it worked
-    oks: Map[Pid, Slot] = Map()  # how much of the primary's log each backup has
-    votes: frozenset[Pid] = frozenset()  # for the change to this view
-    changes: Map[Pid, tuple[View, Log, Slot]] = Map()  # the logs that a new primary is sent
-    responses: Map[Pid, tuple[View, Log | None, Slot]] = Map()  # what a recovering replica is sent
+    normal: View = 0  # the last view in which its status was normal
+    oks: Map[Pid, Slot] = Map()  # the last op-number that each backup acknowledged
+    votes: frozenset[Pid] = frozenset()  # the senders of StartViewChange for this view
+    changes: Map[Pid, tuple[View, Log, Slot]] = Map()  # the DoViewChange messages received
+    responses: Map[Pid, tuple[View, Log | None, Slot]] = Map()  # the recovery responses received
 
     def start(self) -> None:
         self.set_timer(ViewTimeout())
         self.set_timer(Repeat())
 
     def restart_timers(self) -> None:
-        """Timeouts count from the primary's last message, or from the start of a view change."""
+        """Restart the timers, after a message from the primary or when a view change starts."""
         self.restart_timer(ViewTimeout())
         self.restart_timer(Repeat())
 
     def f(self) -> int:
-        """How many replicas may be down."""
+        """Return the number of failures tolerated."""
         return len(self.replicas) // 2
 
     def primary(self, view: View) -> Pid:
@@ -100,7 +100,9 @@ class Replica(Role):
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """The primary gives it the next number.  While the view changes, nobody can."""
+        """At the primary, assign the next op-number and send Prepare (4.1).  A backup forwards the
+        command.  During a view change or recovery it is dropped.
+        """
         if self.leads():
             if command not in [self.log[op] for op in range(self.commit + 1, len(self.log) + 1)]:
                 self.log |= {len(self.log) + 1: command}
@@ -116,7 +118,7 @@ class Replica(Role):
 
     @upon(Prepare)
     def prepare(self, src: Pid, view: View, command: Command, op: Slot, commit: Slot) -> None:
-        """Append it, if you have all before it; else ask for what is missing."""
+        """Append the command if all earlier ones are present, or else request a state transfer."""
         if self.is_current(src, view):
             if op == len(self.log) + 1:
                 self.log |= {op: command}
@@ -128,14 +130,16 @@ class Replica(Role):
             self.keep_up(src, commit, commit)
 
     def is_current(self, src: Pid, view: View) -> bool:
-        """Is it of the view in which you work?  If it is of a later one, you have missed something:
-        keep all that you have until you get the new state."""
+        """Return whether `view` is the current view and the status is normal.
+
+        For a newer view, request a state transfer, and keep the log until the new state arrives.
+        """
         if self.is_news(view):
             self.send(GetState(view), to=src)
         return self.status == "normal" and view == self.view
 
     def is_news(self, view: View) -> bool:
-        """Has a view begun that you have not entered yet?"""
+        """Return whether `view` is one that this replica has not entered yet."""
         changing = self.status == "view-change" and view == self.view
         return self.status != "recovering" and (view > self.view or changing)
 
@@ -149,7 +153,7 @@ class Replica(Role):
 
     @upon(PrepareOK)
     def count(self, src: Pid, view: View, op: Slot) -> None:
-        """With f backups that have it, it is committed, and all before it."""
+        """Commit an operation, and all earlier ones, once f backups have acknowledged it (4.1)."""
         if self.leads() and view == self.view:
             self.oks |= {src: max(op, self.oks.get(src, 0))}
             self.commit_what_many_have()
@@ -159,22 +163,22 @@ class Replica(Role):
         self.carry_out(known[-majority(self.replicas)])
 
     def carry_out(self, commit: Slot) -> None:
-        """Tell the layer above, in order, as far as you have the log."""
+        """Output the committed commands in order, up to the end of the local log."""
         while self.commit < min(commit, len(self.log)):
             self.commit += 1
             self.output(Committed(self.commit, self.log[self.commit]))
 
-    # ---- changes of view (4.2)
+    # ---- view changes (4.2)
 
     @upon(ViewTimeout)
     def suspect(self) -> None:
-        """Nothing has been heard of the primary for too long."""
+        """Start a view change, because the primary has been silent for too long (4.2)."""
         self.set_timer(ViewTimeout())
         if self.status != "recovering" and not self.leads():
             self.leave_for(self.view + 1)
 
     def leave_for(self, view: View) -> None:
-        """From now on, nothing of an older view counts."""
+        """Start the change to `view`, and ignore messages of older views from now on."""
         self.view, self.status = view, "view-change"
         self.votes, self.changes = frozenset(), Map()
         self.send(StartViewChange(view), to=self.others())
@@ -182,7 +186,7 @@ class Replica(Role):
 
     @upon(StartViewChange)
     def vote(self, src: Pid, view: View) -> None:
-        """When f others want the new view as well, send your log to its primary."""
+        """Join the view change.  Once f other replicas have, send the log to the new primary."""
         if view > self.view and self.status != "recovering":
             self.leave_for(view)
         if view == self.view and self.status == "view-change" and src not in self.votes:
@@ -196,7 +200,7 @@ class Replica(Role):
 
     @upon(DoViewChange)
     def begin_view(self, src: Pid, view: View, log: Log, normal: View, commit: Slot) -> None:
-        """With the logs of f+1 replicas, take the longest of the latest view."""
+        """With f+1 logs, start the view with the longest log of the latest normal view (4.2)."""
         if view > self.view and self.status != "recovering":
             self.leave_for(view)
         if view == self.view and self.status == "view-change":
@@ -213,8 +217,9 @@ class Replica(Role):
     @upon(StartView)
     @upon(NewState)
     def follow(self, src: Pid, view: View, log: Log, commit: Slot) -> None:
-        """Take over the log of a view that is new to you.  In the view in which you work, only a
-        longer log is any news: a late copy would wipe out what you have acknowledged since."""
+        """Adopt the log of a new view.  Within the current view, adopt only a longer log: a late
+        duplicate would erase entries that were acknowledged since.
+        """
         longer = view == self.view and self.status == "normal" and len(log) > len(self.log)
         if self.is_news(view) or longer:
             self.enter(view, log, commit)
@@ -234,7 +239,7 @@ class Replica(Role):
     # ---- recovery (4.3)
 
     def recover(self) -> None:
-        """Your memory is gone.  Take part in nothing until the others have given it back."""
+        """Start the recovery protocol, and take part in nothing else until it completes."""
         self.nonce += 1
         self.status = "recovering"
         self.send(Recovery(self.nonce, self.view), to=self.others())
@@ -242,8 +247,9 @@ class Replica(Role):
 
     @upon(Recovery)
     def help(self, src: Pid, nonce: int, view: View) -> None:
-        """Only the primary sends its log.  If the other one has already left your view, so must
-        you: it can't come back to it."""
+        """Answer a recovering replica; only the primary includes its log (4.3).  If the sender is
+        in a later view, join the change to that view, since the sender cannot go back.
+        """
         if view > self.view and self.status != "recovering":
             self.leave_for(view)
         if self.status == "normal":
@@ -252,7 +258,7 @@ class Replica(Role):
 
     @upon(RecoveryResponse)
     def remember(self, src: Pid, nonce: int, view: View, log: Log | None, commit: Slot) -> None:
-        """With f+1 answers, take the log of the primary of the latest view among them."""
+        """With f+1 responses, adopt the log of the primary of the latest view among them (4.3)."""
         if self.status != "recovering" or nonce != self.nonce:
             return
         self.responses |= {src: (view, log, commit)}
@@ -264,7 +270,7 @@ class Replica(Role):
 
     @upon(Repeat)
     def repeat(self) -> None:
-        """Say again what got no answer; a primary at least shows that it is there."""
+        """Retransmit unanswered messages.  An idle primary sends Commit as a heartbeat."""
         self.set_timer(Repeat())
         if self.status == "recovering":
             self.send(Recovery(self.nonce, self.view), to=self.others())
@@ -299,7 +305,7 @@ class Replica(Role):
 
 
 class OnDisk(Replica):
-    """Has all that counts on its disk, so a crash is no more than a pause."""
+    """A replica that persists its log and status, so that a crash is only a pause."""
 
     status: Status = stable("normal")
     log: Log = stable(Map())
@@ -329,19 +335,20 @@ label_as(RecoveryResponse, _log_label)
 def setup(n: int = 3, disk: bool = False) -> Nodes:
     """Replicas p1.. pn, an odd number of them, with their logs in memory or on disk."""
     if n < 1 or n % 2 == 0:
-        raise ValueError("it takes 2f+1 replicas, an odd number")
+        raise ValueError("n must be a positive odd number (2f+1 replicas)")
     p, role = pids("p", n), OnDisk if disk else Replica
     return [role(pid, p) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """At most f of the 2f+1 replicas may be down at once.  Those that are still recovering are not
-    counted, though nobody can go on if they are too many."""
+    """At most f of the 2f+1 replicas may be down at once.  Recovering replicas do not count as
+    down, although too many of them block progress.
+    """
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """p1 is the first primary."""
+    """Submit one command at p1, the first primary, and one at the last replica."""
     return [("p1", Submit("A")), (nodes[-1].pid, Submit("B"))]
 
 
@@ -351,9 +358,9 @@ no_gaps = logs.no_gaps
 committed = logs.progress(Replica, caught_up=lambda r, slot: slot <= r.commit == len(r.log))
 
 
-@always("VR.S2", sees=[logs.commits])
+@always("VR.S2", sees=[logs.commits], label="Durability")
 def nothing_lost(system: System) -> Verdict:
-    """The primary of the latest view has all that was ever committed."""
+    """The primary of the latest view has every committed command."""
     latest = max(replica.view for replica in system.all(Replica))
     for primary in system.up(Replica):
         if primary.leads() and primary.view == latest:
@@ -366,7 +373,7 @@ def nothing_lost(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def logs_by_slot(system: System) -> Table:
-    """The log of each replica: ✓ committed, ? not known to be."""
+    """The log of each replica: ✓ committed, ? not known to be committed."""
     replicas = system.all(Replica)
     table = logs.by_slot({r.pid: r.log for r in replicas}, {r.pid: r.commit for r in replicas})
     return logs.of_servers(system, table, [r.pid for r in replicas if r.leads()])
@@ -374,5 +381,5 @@ def logs_by_slot(system: System) -> Table:
 
 @showpiece(timers=1)
 def two_primaries(system: System) -> Verdict:
-    """Two primaries at once: the old one has not heard of the new view yet."""
+    """Two primaries at once: the old one has not yet learned of the new view."""
     return sum(replica.leads() for replica in system.up(Replica)) > 1

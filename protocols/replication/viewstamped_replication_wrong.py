@@ -1,4 +1,4 @@
-"""Viewstamped Replication gone wrong: what a memory that can be lost must not be trusted with."""
+"""Known bugs of Viewstamped Replication: mistakes in view changes and diskless recovery."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.logs import Command, Slot
@@ -8,15 +8,16 @@ from protocols.replication.viewstamped_replication import Replica, StartView, Vi
 
 @breaks("VR.S2", search="vr_diskless_flaw --until 4 --timers 1")
 class Diskless(Replica):
-    """Not even the view is on disk, as published in 2012.  A replica that recovers may come back to
-    a view that it has left already, while its vote for the next one is still under way."""
+    """The view number is not persisted, as published in 2012.  A replica may recover into a view
+    that it had already left, while its vote for the next view is still in flight.
+    """
 
     view: View = 0
 
 
 @breaks("VR.S2", search="--ask 'p1 Submit command=A' --timers 0 --crashes 1 --duplicates 1")
 class NoRecovery(Replica):
-    """A replica that has lost its memory goes on at once, with an empty log."""
+    """A replica that has lost its state skips recovery, and resumes with an empty log."""
 
     def recover(self) -> None:
         self.start()
@@ -24,7 +25,7 @@ class NoRecovery(Replica):
 
 @breaks("VR.S2", search="vr_longest_log --until 2 --timers 1")
 class LongestLog(Replica):
-    """The new primary takes the longest log, from whatever view it is."""
+    """The new primary adopts the longest log, regardless of its view."""
 
     def rank(self, change: tuple[View, Log, Slot]) -> tuple[View, int]:
         _, log, _ = change
@@ -33,7 +34,7 @@ class LongestLog(Replica):
 
 @breaks("VR.S2", search="--ask 'p1 Submit command=A' --timers 1")
 class LatePrepare(Replica):
-    """A backup that has sent its log to the next primary still accepts what the old one sends."""
+    """A backup that has sent its log to the next primary still accepts Prepare from the old one."""
 
     @upon(Prepare)
     def prepare(self, src: Pid, view: View, command: Command, op: Slot, commit: Slot) -> None:
@@ -46,8 +47,9 @@ class LatePrepare(Replica):
 
 @breaks("VR.S2", search="vr_late_startview --until 2 --timers 1")
 class AnyStartView(Replica):
-    """A backup takes over the log of every STARTVIEW of its view.  A late copy wipes out what the
-    backup has acknowledged since."""
+    """A backup adopts the log of every StartView for its view.  A late duplicate erases entries
+    that the backup has acknowledged since.
+    """
 
     @upon(StartView)
     @upon(NewState)

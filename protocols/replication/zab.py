@@ -96,7 +96,7 @@ class Server(Role):
         return self.leader == self.pid and self.phase == "broadcast"
 
     def counter(self) -> int:
-        """The counter of the last transaction accepted in the current epoch, or 0."""
+        """Return the counter of the last transaction accepted in the current epoch, or 0."""
         in_epoch = self.history and self.history[-1].epoch == self.current
         return self.history[-1].counter if in_epoch else 0
 
@@ -141,7 +141,7 @@ class Server(Role):
             self.epochs |= {src: epoch}
 
     def propose_epoch(self) -> None:
-        """The leader promises first, so that it cannot reuse the epoch after a crash."""
+        """Propose a new epoch, and promise it first so that it is not reused after a crash."""
         self.promised, self.promised_to = max(self.promised, *self.epochs.values()) + 1, self.pid
         self.phase = "discovery"
         self.send(NewEpoch(self.promised), to=self.epochs.keys())
@@ -166,7 +166,7 @@ class Server(Role):
             self.send(NewLeader(epoch, self.history), to=src)
 
     def recency(self, reply: tuple[Epoch, History]) -> tuple[Epoch, int]:
-        """Within one epoch, the longer history has the higher last zxid."""
+        """Rank a history by its epoch, then by its length, which orders the zxids of one epoch."""
         current, history = reply
         return current, len(history)
 
@@ -252,7 +252,7 @@ class Server(Role):
                 self.send(Commit(epoch, self.commit_point()), to=self.servers)
 
     def commit_point(self) -> int:
-        """The highest counter that a quorum has acknowledged."""
+        """Return the highest counter that a quorum has acknowledged."""
         return sorted(self.acked.get(pid, 0) for pid in self.servers)[-majority(self.servers)]
 
     @upon(Commit)
@@ -347,16 +347,16 @@ def _named(t: Transaction) -> str:
     return f"{command_label(t.command)} (zxid {t.epoch}.{t.counter})"
 
 
-@always(sees=[new_leaders])
+@always(sees=[new_leaders], label="One leader per epoch")
 def one_leader(system: System) -> Verdict:
     """At most one leader completes discovery in each epoch."""
     leaders = ((m.epoch, pid, pid) for pid, m in system.seen(new_leaders))
     return at_most_one_per("epoch", "proposes the leader", leaders)
 
 
-@always()
+@always(label="Local primary order")
 def local_order(system: System) -> Verdict:
-    """Local primary order: a transaction is delivered only after all earlier ones of its epoch."""
+    """A transaction is delivered only after all earlier transactions of its epoch."""
     for server in system.all(Server):
         counters: dict[Epoch, int] = {}
         for t in server.history[: server.delivered]:
@@ -366,9 +366,9 @@ def local_order(system: System) -> Verdict:
     return True
 
 
-@always()
+@always(label="Global primary order")
 def global_order(system: System) -> Verdict:
-    """Global primary order: transactions of earlier epochs are delivered first."""
+    """Transactions of earlier epochs are delivered first."""
     for server in system.all(Server):
         for first, second in pairwise(server.history[: server.delivered]):
             if first.epoch > second.epoch:
@@ -376,7 +376,7 @@ def global_order(system: System) -> Verdict:
     return True
 
 
-@always(sees=[deliveries])
+@always(sees=[deliveries], label="Primary integrity")
 def primary_integrity(system: System) -> Verdict:
     """A primary has delivered every transaction of earlier epochs that any server delivers."""
     for primary in filter(Server.is_primary, system.up(Server)):

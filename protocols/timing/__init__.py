@@ -1,4 +1,4 @@
-"""Timing: rounds in which all move in step, as many protocols take for granted.
+"""Timing: ways to implement the synchronous rounds that many protocols assume.
 
-lockstep_rounds make them of clocks and bounded delays, a round_synchronizer of messages alone.
+lockstep_rounds uses clocks and bounded delays; round_synchronizer uses only messages.
 """

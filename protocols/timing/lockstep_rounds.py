@@ -1,16 +1,19 @@
-"""Lock-step rounds: where delays are bounded, a clock is enough to move in step with others.
+"""Lock-step rounds: synchronous rounds from clocks and bounded message delays.
 
-Promise  Everybody hears in round r exactly what is sent in round r, by everybody who is up.  So a
-         process that is not heard has crashed: one learns that just by watching the clock.
-How      At the beginning of a round a process tells all others that it is there.  At its end it
-         looks who was.  What comes early, from a faster clock, waits for its round.
-Length   A message takes at most D, and its receiver a moment to read it.  If clocks are exact, all
-         rounds are as long as that.  If their rates are off by up to rho, the slowest begins round
-         r when its clock shows E(r-1), at time E(r-1)/(1-rho).  D later the clock of the fastest
-         shows (1+rho) (E(r-1)/(1-rho) + D), and no earlier may it end the round: this is E(r).  So
-         rounds get longer and longer, unless somebody sets the clocks.
-Model    Timed: delays are bounded, clocks start together, links are reliable, crashes are for good.
-Cost     n(n-1) messages per round, and a little more than D.
+Promise  In round r, every process receives exactly the round-r messages of all running processes.
+         A process whose message is missing has therefore crashed, so a timeout is a perfect failure
+         detector.
+How      At the start of a round, each process sends a heartbeat to all others.  At the end, it
+         outputs the senders of the heartbeats that it received.  A message that arrives early, from
+         a process with a faster clock, is buffered until its round.
+Length   A message takes at most D, plus a short processing time.  With exact clocks, every round
+         has that length.  With clock drift of up to rho, the slowest process starts round r when
+         its clock shows E(r-1), at real time E(r-1)/(1-rho).  D later, the fastest clock shows
+         (1+rho) (E(r-1)/(1-rho) + D).  The round must not end earlier, so this is E(r).  Rounds
+         therefore keep getting longer unless the clocks are resynchronized.
+Model    Timed: delays are bounded, clocks start together, links are reliable, and crashes are
+         permanent.
+Cost     A round takes n(n-1) messages, and slightly longer than D.
 Source   Lynch, "Distributed Algorithms" (1996), chapters 2 and 25; Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 """
@@ -22,7 +25,7 @@ from playground.protocol.display import Pane, as_list, as_log, label_as
 from playground.protocol.model import LOCK_STEP
 from playground.protocol.pictures import Cell, Table, grid, picture
 
-MOMENT = Instant(1, 2)  # to read what has arrived
+MOMENT = Instant(1, 2)  # the time to process a received message
 IN_STEP = LOCK_STEP | {"drift"}
 
 
@@ -39,23 +42,23 @@ class Process(Role):
     rho: Instant
     rounds: int
     r: int = 0
-    ends: Instant = Instant(0)  # what its clock shows at the end of the round
-    heard: frozenset[tuple[int, Pid]] = frozenset()  # in this round, or early
-    missed: frozenset[tuple[int, Pid]] = frozenset()  # in the rounds that are over
+    ends: Instant = Instant(0)  # the local time at which the round ends
+    heard: frozenset[tuple[int, Pid]] = frozenset()  # received for this round or a later one
+    missed: frozenset[tuple[int, Pid]] = frozenset()  # not received by the end of their round
     late: frozenset[tuple[int, Pid]] = frozenset()
 
     def start(self) -> None:
         self.begin()
 
     def begin(self) -> None:
-        """Tell all others that you are there, and when you will look who else is."""
+        """Start the next round: send a heartbeat to all others, and set the timer for its end."""
         self.r += 1
         began, self.ends = self.ends, self.end_after(self.ends)
         self.send(Hello(self.r), to=self.others)
         self.set_timer(End(), after=self.ends - began)
 
     def end_after(self, began: Instant) -> Instant:
-        """What the slowest sends as its clock shows `began` must reach the fastest in time."""
+        """Return the round's end: late enough for the slowest sender to reach the fastest clock."""
         return (1 + self.rho) * (began / (1 - self.rho) + self.D + MOMENT)
 
     @upon(Hello)
@@ -67,7 +70,7 @@ class Process(Role):
 
     @upon(End)
     def end(self) -> None:
-        """Silence is information."""
+        """End the round, and report whose heartbeats arrived.  Any other process has crashed."""
         who = frozenset(p for r, p in self.heard if r == self.r)
         self.output(Heard(self.r, who))
         self.missed |= {(self.r, p) for p in self.others if p not in who}
@@ -90,57 +93,58 @@ label_as(Heard, "{who} · round {r}")
 
 
 def setup(n: int = 3, D: Instant = Instant(2), rho: Instant = Instant(0), rounds: int = 3) -> Nodes:
-    """n processes p1.. that move in so many rounds; a message takes at most D, and the rate of a
-    clock is off by at most rho."""
+    """Processes p1.. pn that run `rounds` rounds.  A message takes at most D, and clock drift is at
+    most rho.
+    """
     if n < 1 or rounds < 1 or D <= 0 or not 0 <= rho < 1:
-        raise ValueError("it takes a process, a round, a delay above 0, and a drift below 1")
+        raise ValueError("n and rounds must be at least 1, D positive, and 0 <= rho < 1")
     p = pids("p", n)
     return [Process(i, tuple(q for q in p if q != i), D, rho, rounds) for i in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may crash, for good."""
+    """All processes but one may crash permanently."""
     [(D, rho)] = {(node.D, node.rho) for node in nodes if isinstance(node, Process)}
     return Model(timing="timed", delay=D, drift=rho, crashes=len(nodes) - 1, recovery=False)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """They begin by themselves."""
+    """No inputs: the processes start on their own."""
     return []
 
 
 reports = outputs(Heard)
 
 
-@always(each=Process, needs=IN_STEP)
+@always(each=Process, needs=IN_STEP, label="Round synchrony")
 def nothing_late(process: Process) -> Verdict:
     """No message arrives after the end of its round."""
     if process.late:
         r, src = min(process.late)
-        return Clash(f"{process.pid} is in round {process.r}, and hears what {src} said in {r}")
+        return Clash(f"{process.pid} receives {src}'s message of round {r} in round {process.r}")
     return True
 
 
-@always(sees=[reports], needs=IN_STEP)
+@always(sees=[reports], needs=IN_STEP, label="Strong accuracy")
 def silence_is_death(system: System) -> Verdict:
-    """A process that is not heard in a round has crashed."""
+    """A process whose message is missing at the end of a round has crashed."""
     up = {process.pid for process in system.up(Process)}
     for pid, (r, who) in sorted(system.seen(reports), key=repr):
         if missed := up - who - {pid}:
-            return Clash(f"{pid} has not heard {min(missed)} in round {r}, which is up")
+            return Clash(f"{pid} missed {min(missed)} in round {r}, although it is running")
     return True
 
 
-@eventually(sees=[reports], lasting=False)
+@eventually(sees=[reports], lasting=False, label="Termination")
 def finished(system: System) -> Verdict:
-    """Everybody who is up has gone through all rounds."""
+    """Every running process has completed all rounds."""
     ended = {(pid, report.r) for pid, report in system.seen(reports)}
     return all((p.pid, p.rounds) in ended for p in system.up(Process))
 
 
 @picture(sees=[reports])
 def who_heard_whom(system: System) -> Table:
-    """Whom each process has heard in each round."""
+    """The heartbeats that each process received in each round."""
     everybody = {process.pid for process in system.all(Process)}
     cells: dict[tuple[int, Pid], object] = {}
     for pid, (r, who) in system.seen(reports):
@@ -151,7 +155,7 @@ def who_heard_whom(system: System) -> Table:
 
 @showpiece(sees=[reports], crashes=1, timers=None)
 def noticed(system: System) -> Verdict:
-    """Somebody has crashed, and all others know it, though nobody has said so."""
+    """A process crashes, and all others detect the crash from its silence alone."""
     up = {process.pid for process in system.up(Process)}
     down = {process.pid for process in system.all(Process)} - up
     know = {pid for pid, report in system.seen(reports) if down.isdisjoint(report.who)}

@@ -1,4 +1,4 @@
-"""Lock-step rounds gone wrong."""
+"""Known bugs of lock-step rounds."""
 
 from playground.protocol import Instant, breaks
 from protocols.timing.lockstep_rounds import MOMENT, Process
@@ -10,7 +10,7 @@ from protocols.timing.lockstep_rounds import MOMENT, Process
     search="--set n=2 --set rho=0.2 --set D=1 --drifts 2 --horizon 12 --timers any",
 )
 class EqualRounds(Process):
-    """All its rounds are as long as the first one, though clocks drift apart more and more."""
+    """Every round is as long as the first, although the clocks drift further and further apart."""
 
     def end_after(self, began: Instant) -> Instant:
         return began + (1 + self.rho) * (self.D + MOMENT) / (1 - self.rho)

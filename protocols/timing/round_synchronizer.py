@@ -1,25 +1,26 @@
-"""Round synchronizer: protocols for lock-step rounds, run where time is uncertain.
+"""Round synchronizer: runs a synchronous protocol on an asynchronous network.
 
-Promise  Whatever is written for rounds runs here unchanged: in each round it hears what the others
-         have sent in that round, and nothing else.  Whom it does not hear, it takes for dead, and
-         that is where the rules differ.
-How      In each round a process sends everybody one parcel, with all that its protocol wants to
-         say, or empty.  A rule says when a round may end.  What comes early waits for its round;
-         what comes late is thrown away, for the round has been lived without it.
-Rules    With wait=all it waits for everybody.  It never errs, but one that is down holds up all
-         until it comes back: this masks faults that are repaired.  With wait=all_or_suspected it
-         waits for those that are not suspected.  Nobody is held up by the dead, but a wrong
-         suspicion may break what the protocol promises.  With wait=n_minus_f it waits for all but
-         f.  Nobody is ever held up if no more than f crash, but somebody slow is missed even if
-         nothing fails.  Only a protocol that is made for that can bear it, such as Ben-Or's.
-Why      In an asynchronous system nobody can tell the slow from the dead, so each rule risks
-         something: to wait for ever, or to go on without somebody who is there (FLP).
-Recovery A process logs what it used of each round.  When it comes back, it lives through them once
-         more.
-Roles    p1.. over a protocol for rounds that takes `Propose`: FloodSet, unless you choose another.
-         `suspect p2 p1` and `trust p2 p1` make you the failure detector.
+Promise  A round-based protocol runs unchanged: in each round it receives only messages that were
+         sent in that round.  It treats a process whose message is missing as crashed.  The rules
+         below differ in when a message can be missing.
+How      In each round a process sends one parcel to every process.  The parcel holds the protocol's
+         messages for that process, and may be empty.  A rule determines when the round ends.  Early
+         parcels are buffered until their round.  Late ones are discarded, because their round has
+         already been executed.
+Rules    With wait=all, a process waits for all others.  This is always safe, but a crashed process
+         blocks all others until it recovers, so only temporary faults are masked.  With
+         wait=all_or_suspected, it waits for those that it does not suspect.  Crashes no longer
+         block, but a false suspicion may violate the protocol's guarantees.  With wait=n_minus_f,
+         it waits for all but f.  This never blocks if at most f crash, but a slow process is missed
+         even when nothing fails.  Only a protocol designed for that, such as Ben-Or's, tolerates
+         it.
+Why      In an asynchronous system a slow process is indistinguishable from a crashed one.  So each
+         rule risks either waiting forever or continuing without a running process (FLP).
+Recovery A process logs the messages that it used in each round, and replays them after a crash.
+Roles    p1.. run a round-based protocol that takes `Propose`, FloodSet by default.  You act as the
+         failure detector with `suspect p2 p1` and `trust p2 p1`.
 Cost     n(n-1) messages and 1 delay per round.
-Model    Asynchronous; no message is lost, except to those that are down.
+Model    Asynchronous.  Only messages to crashed processes are lost.
 Source   Awerbuch, "Complexity of Network Synchronization" (1985); Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University).
 """
@@ -35,30 +36,30 @@ from playground.protocol.display import Pane, as_list, label_as, layer_pane
 from playground.protocol.roles import stack
 
 Rule = Literal["all", "all_or_suspected", "n_minus_f"]
-Said = tuple[Any, ...]  # by a protocol to somebody in a round
+Said = tuple[Any, ...]  # the protocol's messages to one process in one round
 
 
 # fmt: off
 class Parcel(Message, label="R"):    r: int; said: Said
 class Again(Message, label="AGAIN"): r: int
-class Begin(Input):                  pass  # another round
-class Finish(Input):                 pass  # the protocol has said all that it has to say in it
+class Begin(Input):                  pass  # start the next round
+class Finish(Input):                 pass  # the protocol has sent all messages of this round
 class CatchUp(Input):                pass
-class Over(Output):                  pass  # the round
+class Over(Output):                  pass  # the round has ended
 # fmt: on
 
 
 class Synchronizer(Role):
-    """Carries the messages of a protocol, round by round."""
+    """The layer that transports a protocol's messages round by round."""
 
     processes: tuple[Pid, ...]
     f: int
     wait: Rule
     r: int = 0
     out: Map[Pid, Said] = Map()
-    told: Map[int, Map[Pid, Said]] = stable(Map())  # what it has said in each round
-    used: Map[int, Map[Pid, Said]] = stable(Map())  # what it has heard in rounds that are over
-    heard: Map[tuple[int, Pid], Said] = Map()  # in this round, or early
+    told: Map[int, Map[Pid, Said]] = stable(Map())  # the parcels sent in each round
+    used: Map[int, Map[Pid, Said]] = stable(Map())  # the parcels used in each completed round
+    heard: Map[tuple[int, Pid], Said] = Map()  # received for this round or a later one
     suspected: frozenset[Pid] = frozenset()
 
     @upon(Begin)
@@ -72,20 +73,20 @@ class Synchronizer(Role):
 
     @upon(Finish)
     def send_all(self) -> None:
-        """One parcel for each, even if it is empty: who hears nothing must wait."""
+        """Send a parcel to every process, even an empty one, since a receiver waits for it."""
         self.told |= {self.r: self.out}
         for p, said in self.out.items():
             self.send(Parcel(self.r, said), to=p)
 
     @upon(Parcel)
     def hear(self, src: Pid, r: int, said: Said) -> None:
-        """What comes late is of no use."""
+        """Buffer a parcel of this round or a later one.  Discard a late one."""
         if r >= self.r:
             self.heard |= {(r, src): said}
             self.look()
 
     def look(self) -> None:
-        """May the round end?  If it is a memory, it ends as it did."""
+        """End the round if the rule allows it.  A replayed round delivers the logged parcels."""
         now = Map((p, said) for (r, p), said in self.heard.items() if r == self.r)
         if self.pid in now and (self.r in self.used or self.enough({*now})):
             self.used |= {self.r: self.used.get(self.r, now)}
@@ -116,7 +117,7 @@ class Synchronizer(Role):
 
     @upon(CatchUp)
     def ask_again(self) -> None:
-        """What was said while it was down is lost."""
+        """Ask the others to resend the parcels that were lost while this process was down."""
         self.send(Again(1 + max(self.used, default=0)), to={*self.processes} - {self.pid})
 
     @upon(Again)
@@ -134,7 +135,7 @@ class Synchronizer(Role):
 
 
 class Process(Role):
-    """Runs a protocol for rounds, which notices nothing."""
+    """A process that runs an unmodified round-based protocol over the synchronizer."""
 
     f: int
     rounds: Role = layer()
@@ -154,8 +155,9 @@ class Process(Role):
 
     @upon(Over)
     def tick(self) -> None:
-        """The protocol hears a tick, and says what it has to say in the next round.  It needs f+1
-        rounds, and the tick that ends the last one."""
+        """Send the protocol a tick, and collect its messages for the next round.  It needs f+1
+        rounds, and a final tick that ends the last one.
+        """
         self.ticks += 1
         if self.ticks <= self.f + 1:
             self.request("rounds", Begin())
@@ -165,7 +167,7 @@ class Process(Role):
             self.request("app", Tick())
 
     def recover(self) -> None:
-        """Live through the past again, and then ask what was said meanwhile."""
+        """Replay the logged rounds, then request the parcels that were missed."""
         if self.proposal is not None:
             self.run(self.proposal)
         self.request("rounds", CatchUp())
@@ -188,8 +190,9 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """To the protocol above it looks as if there were rounds.  If not everybody is waited for, that
-    is only half the truth, and the protocol may break."""
+    """The upper protocol sees synchronous rounds.  Unless wait=all, running processes can be missed
+    in a round, so agreement may be violated.
+    """
     [(f, wait)] = {
         (s.f, s.wait) for node in nodes for _, s in stack(node) if isinstance(s, Synchronizer)
     }
@@ -200,7 +203,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """p1 wants A, all others B."""
+    """p1 proposes A, and all others propose B."""
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 

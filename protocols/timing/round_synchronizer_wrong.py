@@ -1,4 +1,4 @@
-"""Round synchronizer gone wrong."""
+"""Known bugs of the round synchronizer."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
@@ -6,7 +6,7 @@ from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
 
 @breaks("agreement", search="--set n=2")
 class MixesRounds(Synchronizer):
-    """It takes whatever comes for a parcel of the present round.  But the others may be ahead."""
+    """A process assigns every parcel to its current round, although the sender may be ahead."""
 
     @upon(Parcel)
     def hear(self, src: Pid, r: int, said: Said) -> None:
