@@ -285,5 +285,5 @@ def test_until_the_kill_is_confirmed_nobody_else_gets_the_lease() -> None:
 
 @pytest.mark.parametrize("setup", [{"clients": 0}, {"term": 0}, {"rho": 1}, {"retry": 0}])
 def test_a_lease_without_a_client_a_term_or_clocks_is_refused(setup: Mapping[str, Any]) -> None:
-    with pytest.raises(BadInput, match="a lease needs a client, a term, and clocks that go on"):
+    with pytest.raises(BadInput, match="clients must be at least 1, term and retry positive"):
         session("leases/fencing", setup)

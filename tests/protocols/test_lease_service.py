@@ -260,5 +260,5 @@ def test_a_crash_of_the_holder_takes_the_lease_from_it() -> None:
 
 @pytest.mark.parametrize("setup", [{"holders": 0}, {"term": 0}, {"rho": 1}, {"retry": 0}])
 def test_a_lease_without_a_holder_a_term_or_clocks_is_refused(setup: Mapping[str, Any]) -> None:
-    with pytest.raises(BadInput, match="a lease needs a holder, a term, and clocks that go on"):
+    with pytest.raises(BadInput, match="holders must be at least 1, term and retry positive"):
         session("leases/lease_service", setup)

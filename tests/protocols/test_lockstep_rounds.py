@@ -47,5 +47,5 @@ def test_rounds_are_equally_long_only_if_clocks_are_exact() -> None:
 
 @pytest.mark.parametrize("sizes", [{"n": 0}, {"rounds": 0}, {"D": 0}, {"rho": 1}])
 def test_impossible_clocks_are_refused(sizes: dict[str, Any]) -> None:
-    with pytest.raises(BadInput, match="drift below 1"):
+    with pytest.raises(BadInput, match="0 <= rho < 1"):
         session(NAME, sizes)

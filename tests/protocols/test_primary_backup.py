@@ -69,7 +69,7 @@ def test_a_backup_passes_on_what_it_is_asked_for() -> None:
 
 
 def test_a_lease_is_for_two() -> None:
-    with pytest.raises(BadInput, match="with a lease it takes two"):
+    with pytest.raises(BadInput, match="a lease needs n=2"):
         session(NAME, {"n": 3, "lease": 10})
 
 

@@ -108,5 +108,5 @@ def test_it_stands_on_a_log_only() -> None:
     for other in ("detectors/omega", NAME):
         with pytest.raises(BadInput, match="is not a log"):
             session(NAME, {"order": other})
-    with pytest.raises(BadInput, match="confirms no reads"):
+    with pytest.raises(BadInput, match="cannot confirm reads"):
         session(NAME, {"reads": "confirmed"})

@@ -25,7 +25,7 @@ def test_a_read_costs_half_of_what_a_write_costs(n: int) -> None:
 
 
 def test_quorums_that_may_miss_each_other_are_refused() -> None:
-    with pytest.raises(BadInput, match="so that quorums meet"):
+    with pytest.raises(BadInput, match="so that quorums intersect"):
         session(NAME, {"votes": (1, 1, 1), "r": 1, "w": 2})
 
 
