@@ -120,10 +120,12 @@ class Client(Role):
 
     @upon(Store)
     def store(self, value: Value) -> None:
+        """Start a write, acquiring the lease first if necessary."""
         self.begin(value)
 
     @upon(Read)
     def read(self) -> None:
+        """Start a read, acquiring the lease first if necessary."""
         self.begin(None)
 
     def begin(self, value: Value | None) -> None:

@@ -126,6 +126,7 @@ class Writer(Client):
 
     @upon(Write)
     def write(self, value: Value) -> None:
+        """Start a write by querying the servers for the highest timestamp."""
         self.value = value
         self.begin()
 
@@ -149,6 +150,7 @@ class Server(Role):
 
     @upon(Query)
     def tell(self, src: Pid, r: Nonce) -> None:
+        """Reply with the stored timestamp and value."""
         self.send(Present(self.t, self.v, r), to=src)
 
     @upon(Store)
@@ -167,6 +169,7 @@ class Reader(Client):
 
     @upon(Read)
     def read(self) -> None:
+        """Start a read by querying the servers for the newest value."""
         self.begin()
 
     def done(self) -> None:

@@ -100,6 +100,7 @@ class Server(Role):
 
     @upon(Query)
     def tell(self, src: Pid, r: Nonce) -> None:
+        """Reply with the stored timestamp and value."""
         self.send(Present(self.t, self.v, r), to=src)
 
     def __pane__(self) -> Pane:

@@ -66,6 +66,7 @@ class Process(Role):
 
     @upon(Transmit)
     def transmit(self, to: Pid, body: Any) -> None:
+        """Append the message to the log, and write the log."""
         self.sent += ((to, body),)
         self.write()
 
@@ -77,11 +78,13 @@ class Process(Role):
 
     @upon(Written, of="registers")
     def go_on(self, owner: Pid, value: Value) -> None:
+        """Write any messages that were sent during the completed write."""
         self.writing = False
         self.write()
 
     @upon(Poll)
     def poll(self, of: Pid) -> None:
+        """Read another process's register."""
         self.request("registers", of, Read())
 
     @upon(Returned, of="registers")
@@ -117,6 +120,7 @@ class Sender(Role):
 
     @upon(Transmit)
     def transmit(self, to: Pid, body: Any) -> None:
+        """Queue the message, and write it once all earlier ones are acknowledged."""
         self.waiting += (body,)
         self.write()
 
@@ -129,14 +133,17 @@ class Sender(Role):
 
     @upon(Written, of="registers")
     def ask(self, owner: Pid, value: Value) -> None:
+        """Start polling for the acknowledgement."""
         self.set_timer(Poll(self.receiver))
 
     @upon(Poll)
     def poll(self, of: Pid) -> None:
+        """Read the receiver's register."""
         self.request("registers", of, Read())
 
     @upon(Returned, of="registers")
     def taken(self, owner: Pid, value: Value | None) -> None:
+        """Write the next message if the last one is acknowledged; otherwise poll again."""
         if isinstance(value, Letter) and value.n == self.n:
             self.open = False
             self.write()
@@ -162,10 +169,12 @@ class Receiver(Role):
 
     @upon(Poll)
     def poll(self, of: Pid) -> None:
+        """Read the sender's register."""
         self.request("registers", of, Read())
 
     @upon(Returned, of="registers")
     def take(self, owner: Pid, value: Value | None) -> None:
+        """Deliver and acknowledge the next message; if there is none, poll again."""
         if isinstance(value, Letter) and value.n == following(self.last, self.numbers):
             self.last = value.n
             self.output(Arrived(owner, value.body))
@@ -175,6 +184,7 @@ class Receiver(Role):
 
     @upon(Written, of="registers")
     def go_on(self, owner: Pid, value: Value) -> None:
+        """Resume polling once the acknowledgement is written."""
         self.set_timer(Poll(self.sender))
 
     def __pane__(self) -> Pane:

@@ -87,6 +87,7 @@ class Register(Memory):
 
     @upon(Show)
     def show(self, value: Value | None, to: Pid, n: int) -> None:
+        """Return the chosen value to the reader."""
         self.send(Loaded(n, value), to=to)
 
     def __pane__(self) -> Pane:
@@ -121,6 +122,7 @@ class Client(Role):
 class Writer(Client):
     @upon(Write)
     def write(self, value: Value) -> None:
+        """Start a write of the register."""
         self.send(Store(self.begin(), value), to=self.register)
 
     @upon(Begun)
@@ -130,6 +132,7 @@ class Writer(Client):
 
     @upon(Stored)
     def written(self, src: Pid, n: int, value: Value) -> None:
+        """Complete the pending write."""
         if self.ends(src, n):
             self.busy = False
             self.output(Written(value))
@@ -138,10 +141,12 @@ class Writer(Client):
 class Reader(Client):
     @upon(Read)
     def read(self) -> None:
+        """Start a read of the register."""
         self.send(Load(self.begin()), to=self.register)
 
     @upon(Loaded)
     def returned(self, src: Pid, n: int, value: Value | None) -> None:
+        """Complete the pending read with this value."""
         if self.ends(src, n):
             self.busy = False
             self.output(Returned(value))

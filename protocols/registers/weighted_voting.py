@@ -54,6 +54,7 @@ class Client(Role):
 
     @upon(Again)
     def ask(self) -> None:
+        """Query every server that has not replied."""
         if self.phase == "asking":
             self.send(Query(self.nonce), to={*self.votes} - {*self.answers})
             self.set_timer(Again())
@@ -97,6 +98,7 @@ class Writer(Client):
 
     @upon(Write)
     def write(self, value: Value) -> None:
+        """Start a write by querying a read quorum for the highest timestamp."""
         self.value = value
         self.begin()
 
@@ -142,6 +144,7 @@ class Reader(Client):
 
     @upon(Read)
     def read(self) -> None:
+        """Start a read by querying a read quorum."""
         self.begin()
 
     def found(self, newest: Pair) -> None:

@@ -226,6 +226,7 @@ class Server(Role):
 
     @upon(Learn)
     def teach(self, src: Pid, slot: Slot) -> None:
+        """Send the decision for a slot that the sender has missed, if it is known."""
         if slot in self.log:
             self.send(Decide(slot, self.log[slot]), to=src)
 

@@ -91,6 +91,7 @@ class Replica(Role):
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
+        """Handle a forwarded command if this replica is the primary."""
         if self.leads():
             self.submit(command)
 
@@ -110,6 +111,7 @@ class Replica(Role):
 
     @upon(Copied)
     def count(self, src: Pid, epoch: Epoch, length: Slot) -> None:
+        """Record a backup's acknowledgement, and commit what all backups store."""
         if self.leads() and epoch == self.group.epoch:
             self.copied |= {src: max(length, self.copied.get(src, 0))}
             self.commit_what_all_have()

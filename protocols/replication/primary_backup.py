@@ -85,6 +85,7 @@ class Replica(Role):
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
+        """Handle a forwarded command if this replica may serve clients."""
         if self.acts():
             self.submit(command)
 
@@ -97,6 +98,7 @@ class Replica(Role):
 
     @upon(Updated)
     def count(self, src: Pid, epoch: Epoch, slot: Slot) -> None:
+        """Record a backup's acknowledgement, and commit what all live backups store."""
         if epoch == self.epoch:
             self.acked |= {src: slot}
             self.commit_what_all_have()
@@ -118,6 +120,7 @@ class Replica(Role):
 
     @upon(Done)
     def hear(self, src: Pid, epoch: Epoch, slot: Slot) -> None:
+        """Output the entries that the current primary has committed."""
         if epoch == self.epoch:
             self.carry_out(slot)
 
@@ -141,6 +144,7 @@ class Replica(Role):
 
     @upon(TakeOver)
     def follow(self, src: Pid, epoch: Epoch, log: Log, done: Slot) -> None:
+        """Adopt the epoch and log of a new primary, and acknowledge them."""
         if epoch > self.epoch:
             self.epoch, self.log = epoch, log
             self.primary = src
@@ -187,6 +191,7 @@ class Leased(Replica):
 
     @upon(Renew)
     def promise(self, src: Pid, asked: Moment) -> None:
+        """Grant the primary's lease: promise not to take over for one term."""
         if src == self.primary:
             self.promised = self.local_time() + self.term
             self.send(Promised(asked), to=src)

@@ -202,6 +202,7 @@ class Server(Role):
 
     @upon(Vote)
     def count(self, src: Pid, term: Term, granted: bool) -> None:
+        """Count a vote for the current term, and become leader with a majority."""
         self.see(term)
         if granted and term == self.term and self.state == "candidate":
             self.votes |= {src}
@@ -229,6 +230,7 @@ class Server(Role):
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
+        """Append a forwarded command if this server is the leader."""
         if self.state == "leader":
             self.submit(command)
 
@@ -350,6 +352,7 @@ class Server(Role):
 
     @upon(Heartbeat)
     def confirm_leader(self, src: Pid, term: Term, read: int) -> None:
+        """Acknowledge a read's heartbeat if it is from the current term."""
         self.see(term)
         if term == self.term:
             self.follow(src)
@@ -357,6 +360,7 @@ class Server(Role):
 
     @upon(HeartbeatReply)
     def hear(self, src: Pid, term: Term, read: int) -> None:
+        """Count the acknowledgement, and confirm the read with a majority."""
         if self.state == "leader" and term == self.term and read in self.reads:
             index, followers = self.reads[read]
             self.reads |= {read: (index, followers | {src})}
@@ -391,10 +395,12 @@ class Server(Role):
 
     @upon(AddServer)
     def add(self, server: Pid) -> None:
+        """Start a membership change that adds the server (thesis, 4.1)."""
         self.change(self.members() | {server})
 
     @upon(RemoveServer)
     def remove(self, server: Pid) -> None:
+        """Start a membership change that removes the server (thesis, 4.1)."""
         self.change(self.members() - {server})
 
     def change(self, servers: frozenset[Pid]) -> None:
@@ -461,6 +467,7 @@ class Careful(Server):
 
     @upon(PreVoted)
     def count_pre_vote(self, src: Pid, term: Term, granted: bool) -> None:
+        """Count a granted pre-vote, or step down if a denial carries a higher term."""
         if not granted:
             self.see(term)
         elif self.state == "pre-candidate" and term == self.term + 1:
@@ -478,6 +485,7 @@ class Careful(Server):
 
     @upon(Appended)
     def advance(self, src: Pid, term: Term, success: bool, match: Slot) -> None:
+        """Record that the follower has responded, then handle its reply as usual."""
         if term == self.term and self.state == "leader":
             self.answered |= {src}
         super().advance(src, term, success, match)

@@ -127,6 +127,7 @@ class Server(Careful):
 
     @upon(ForwardChange)
     def take_change(self, src: Pid, servers: frozenset[Pid]) -> None:
+        """Handle a forwarded membership change if this server is the leader."""
         if self.state == "leader":
             self.request_change(servers)
 

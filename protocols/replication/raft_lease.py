@@ -88,6 +88,7 @@ class Server(Careful):
 
     @upon(Transfer)
     def transfer(self, to: Pid) -> None:
+        """Start the leadership transfer, and give up the lease for the rest of the term."""
         super().transfer(to)
         if self.heir is not None:
             self.offered = True
@@ -102,6 +103,7 @@ class Server(Careful):
 
     @upon(RequestVoteNow)
     def vote_now(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
+        """Vote as in plain Raft, even while a leader is active."""
         super().vote(src, term, last_term, last_index)
 
     # ---- reads

@@ -73,6 +73,7 @@ class Client(services.Client):
 
     @upon(Reply)
     def hear(self, src: Pid, number: int, result: Value) -> None:
+        """Return the result if this is the reply to the pending request."""
         if self.asked is not None and number == self.number:
             self.asked = None
             self.cancel_timer(Resend())
@@ -153,11 +154,13 @@ class Reader(Replica):
 
     @upon(Confirmed)
     def confirmed(self, number: int, slot: Slot) -> None:
+        """Record the read index, and answer once it has been applied."""
         self.readable |= {number: slot}
         self.answer()
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
+        """Apply the command, then answer the reads that were waiting for it."""
         super().execute(slot, command)
         self.answer()
 

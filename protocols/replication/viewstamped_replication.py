@@ -113,6 +113,7 @@ class Replica(Role):
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
+        """Handle a forwarded command if this replica is the primary."""
         if self.leads():
             self.submit(command)
 
@@ -126,6 +127,7 @@ class Replica(Role):
 
     @upon(Commit)
     def hear(self, src: Pid, view: View, commit: Slot) -> None:
+        """Learn the commit number, and request a state transfer if entries are missing."""
         if self.is_current(src, view):
             self.keep_up(src, commit, commit)
 
@@ -233,6 +235,7 @@ class Replica(Role):
 
     @upon(GetState)
     def share(self, src: Pid, view: View) -> None:
+        """State transfer: send the log to a replica that lags behind in this view."""
         if self.status == "normal" and view == self.view:
             self.send(NewState(view, self.log, self.commit), to=src)
 

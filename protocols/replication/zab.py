@@ -227,6 +227,7 @@ class Server(Role):
 
     @upon(Forward)
     def take(self, src: Pid, command: Command) -> None:
+        """Handle a forwarded command if this server is the leader."""
         if self.leader == self.pid:
             self.submit(command)
 

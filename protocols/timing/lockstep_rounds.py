@@ -63,6 +63,7 @@ class Process(Role):
 
     @upon(Hello)
     def hear(self, src: Pid, r: int) -> None:
+        """Record the heartbeat, or mark it as late if its round has ended without it."""
         if r >= self.r:
             self.heard |= {(r, src)}
         elif (r, src) in self.missed:

@@ -64,11 +64,13 @@ class Synchronizer(Role):
 
     @upon(Begin)
     def begin(self) -> None:
+        """Start the next round with an empty parcel for every process."""
         self.r += 1
         self.out = Map((p, ()) for p in self.processes)
 
     @upon(Transmit)
     def collect(self, to: Pid, body: Any) -> None:
+        """Add the protocol's message to the parcel for its recipient."""
         self.out |= {to: (*self.out[to], body)}
 
     @upon(Finish)
@@ -108,11 +110,13 @@ class Synchronizer(Role):
 
     @upon(Accuse)
     def suspect(self, who: Pid) -> None:
+        """Suspect the process, which may allow the round to end."""
         self.suspected |= {who}
         self.look()
 
     @upon(Clear)
     def trust(self, who: Pid) -> None:
+        """Stop suspecting the process."""
         self.suspected -= {who}
 
     @upon(CatchUp)
@@ -122,6 +126,7 @@ class Synchronizer(Role):
 
     @upon(Again)
     def repeat(self, src: Pid, r: int) -> None:
+        """Resend the parcels from round `r` on to a recovered process."""
         for old, out in self.told.items():
             if old >= r:
                 self.send(Parcel(old, out[src]), to=src)
@@ -145,6 +150,7 @@ class Process(Role):
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
+        """Persist the first proposal, and start the protocol with it."""
         if self.proposal is None:
             self.proposal = value
             self.run(value)

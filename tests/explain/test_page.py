@@ -84,7 +84,7 @@ def test_a_property_that_the_model_does_not_promise_is_marked() -> None:
 
 def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
     lease, oracle = (markdown(page(load(name))) for name in ("lease_service", "scripted"))
-    assert "when it *asked*," in lease and "term * (1-rho)" in lease
+    assert "sent the *request*," in lease and "term * (1-rho)" in lease
     assert "`leader * p1`" in oracle
 
 

@@ -121,7 +121,10 @@ async def test_a_lane_is_played_on_by_itself_and_left_as_it_was() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space", "3", "enter")
         await d.pilot.pause()
-        assert d.where == "Play" and "The coordinator dies: Paxos" in d.text()
+        assert (
+            d.where == "Play"
+            and "Coordinator failure: 2PC blocks, Paxos continues: Paxos" in d.text()
+        )
         screen = d.app.screen_stack[-2]
         assert isinstance(screen, Compare)
         lane = screen.side_by_side.sessions["Paxos"].state
@@ -196,7 +199,7 @@ async def test_a_narrow_screen_shows_one_lane_at_a_time() -> None:
 @on_screen
 async def test_the_menu_offers_comparisons() -> None:
     async with starting(Playground()) as d:
-        await d.type("four ways")
+        await d.type("four stores")
         assert "Side by side:" in d.text() and "registers/abd_mwmr" in d.text()
         await d.press("enter")
         await d.pilot.pause()

@@ -28,7 +28,7 @@ async def test_verdicts_fill_the_screen_and_the_audience_votes(
             await d.press("space")
             await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
-        assert "A client on each side writes now." in d.text() and "▇▇ 2" in d.text()
+        assert "A client on each side now writes." in d.text() and "▇▇ 2" in d.text()
         assert "side 1" not in d.text()  # nobody has asked anything since the cut
         await d.press("space")
         assert "✓  two" in d.text() and "2 of 8" in d.text()
@@ -69,12 +69,12 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
     tell(LecturePlace(str(find("cap_tour")), 2))
     async with starting(Playground(first=Notes), (80, 24)) as d:
-        assert "four ways through one partition" in d.text() and "step 2 of 8" in d.text()
-        assert "Let them vote before anybody writes." in d.text()
+        assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
+        assert "Have the class vote before any client writes." in d.text()
         assert "the answer: two" in d.text() and "The left side writes B." in d.text()
         tell(LecturePlace("", course=str(courses.find("cap")), part=0))
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
-        assert "then A register in three memories" in d.text()
+        assert "then ABD: majority quorums intersect" in d.text()
         tell(LecturePlace("", course=str(courses.find("cap")), part=7))
         await d.until(lambda: "37′ to 40′" in d.text())
         await d.press("r")

@@ -81,6 +81,6 @@ def test_the_list_includes_challenges(capsys):
     listing.command()
     assert "challenges/one_forged_yes" in capsys.readouterr().out
     listing.command(as_json=True)
-    assert "One forged yes" in [
+    assert "Mutual exclusion: one forged reply" in [
         c["title"] for c in json.loads(capsys.readouterr().out)["challenges"]
     ]

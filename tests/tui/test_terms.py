@@ -51,7 +51,7 @@ async def test_the_bars_explain_their_terms() -> None:
 async def test_help_leads_from_a_lecture_to_an_example_and_back() -> None:
     async with playing(until=1) as d:
         await d.press("L", "question_mark", *"fencing", "enter")
-        await d.until(lambda: "The long sleep" in d.text())
+        await d.until(lambda: "Fencing tokens: a write" in d.text())
         await d.press("m")
         assert d.where == "Lecture"
 
