@@ -244,7 +244,7 @@ async def test_what_is_for_one_lane_only_is_told_so() -> None:
 
 @on_screen
 async def test_more_of_the_chosen_lane_is_seen_by_keys() -> None:
-    async with starting(beside(), (120, 24)) as d:
+    async with starting(beside(), (120, 23)) as d:
         await d.press("space")
         assert "S5 ▸value A" not in d.text()
         await d.press(*["down"] * 12)
