@@ -1,6 +1,7 @@
-"""Availability first: stores that go on when the network falls in two, and what that costs.
+"""Highly available stores: serving requests during a partition, and the cost in consistency.
 
-active_replication_ca and rowaa hope that there is no partition. The others expect one: by gossip
-all get the news in the end, dynamo keeps what clashed, bayou puts it in order later, a causal_store
-shows no answer before its question, and every crdt merges. A mixture agrees only where it must.
+active_replication_ca and rowaa assume that the network never partitions. The others tolerate
+partitions: gossip spreads updates epidemically, dynamo keeps conflicting versions, bayou orders
+writes after the fact, causal_store shows no effect before its cause, and a crdt merges concurrent
+updates. mixture runs consensus only for the operations that need it.
 """

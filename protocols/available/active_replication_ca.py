@@ -1,22 +1,24 @@
-"""Active replication: every replica serves its clients alone, until the network splits.
+"""Active replication (CA): state machine replication without partition tolerance.
 
-Promise  As long as there is one group, all replicas carry out the same updates in the same order,
-         and each answers its own clients: there seems to be one copy, though reads may be a little
-         out of date.  In a partition both sides go on, each with an order of its own.  What then
-         makes their copies differ, makes them differ for ever: nothing merges them.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of replicas
-         crash, and do not come back.  A new view excludes only crashed replicas.  Nobody lies.
-Why      What is deterministic ends in the same state everywhere if all carry out the same updates
-         in the same order, and a broadcast in total order sees to that.  But this broadcast lets
-         any group go on that believes the others to be dead.  So the service is consistent and
-         available (CA), and a partition takes the first of the two away.
-Crashes  By default the sequencer answers before the others have its update.  If it crashes then,
-         the update is lost, and an item can be popped twice.  So sequential consistency survives
-         crashes only with `uniform`, where a replica answers once all have the update.
-Roles    p1, p2, .. are replicas, each with its own clients: `Call f=push value=A`.  `order` is the
-         broadcast.  In a partition you tell each side who is left, as its membership service would:
-         `ask p1 NewView members=(p1, p2)`.
-Cost     An update costs what `order` costs; a read costs nothing.
+Promise  While there is a single group, all replicas apply the same updates in the same order, and
+         each answers its own clients. The service behaves like a single copy, although reads may be
+         stale. In a partition both sides continue, each with its own order (split brain). Their
+         states then diverge permanently, because nothing merges them.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of replicas may crash, without recovery. A new view excludes only crashed replicas. No
+         Byzantine faults.
+Why      Deterministic replicas reach the same state if they apply the same updates in the same
+         order, which total order broadcast guarantees. But this broadcast lets any group continue
+         that considers the other members crashed. The service is therefore consistent and available
+         (CA), and loses consistency in a partition.
+Crashes  By default the sequencer replies before the other replicas have its update. If it then
+         crashes, the update is lost, and an item can be popped twice. Sequential consistency
+         therefore survives crashes only with `uniform`, where a replica replies once all replicas
+         have the update.
+Roles    p1, p2, .. are replicas, each with its own clients: `Call f=push value=A`. `order` is the
+         broadcast layer. In a partition you act as the membership service and give each side its
+         new view: `ask p1 NewView members=(p1, p2)`.
+Cost     An update costs one broadcast of `order`; a read needs no messages.
 Source   Schneider, "Implementing Fault-Tolerant Services Using the State Machine Approach" (1990);
          Fox and Brewer, "Harvest, Yield, and Scalable Tolerant Systems" (1999), for CA.
 """
@@ -31,7 +33,7 @@ from playground.protocol.services import OBJECTS, Call, Kind, Returned, Value, a
 
 
 class Update(Record):
-    """What a replica wants all to do."""
+    """An operation that every replica must apply."""
 
     number: int
     f: str
@@ -39,17 +41,17 @@ class Update(Record):
 
 
 class Replica(services.Client):
-    """Has a copy of the object, and answers alone."""
+    """A replica that holds a copy of the object and answers its own clients."""
 
     order: Role = layer()
     state: Any = initially(lambda self: OBJECTS[self.object].initial)
-    updates: int = 0  # so many has it carried out
-    number: int = 0  # of its own updates
+    updates: int = 0  # number of updates applied
+    number: int = 0  # sequence number of its latest own update
     asked: Update | None = None
 
     @upon(Call)
     def call(self, f: str, value: Value = None) -> None:
-        """Read the own copy; but have updates carried out by all, each in its turn."""
+        """Serve a read from the local copy; broadcast an update in total order."""
         if services.reads(self.object, f, value):
             self.asked = None
             self.output(Returned(applied(self.object, self.state, f, value)[1]))
@@ -60,7 +62,7 @@ class Replica(services.Client):
 
     @upon(Delivered)
     def carry_out(self, m: Update, sender: Pid) -> None:
-        """The next update; if it is your own, answer."""
+        """Apply the next update, and reply if a local client requested it."""
         self.state, result = applied(self.object, self.state, m.f, m.value)
         self.updates += 1
         if sender == self.pid and m == self.asked:
@@ -87,12 +89,12 @@ def setup(
     order: Layers = Layers("broadcast/abcast_sequencer"),
     uniform: bool = False,
 ) -> Nodes:
-    """Replicas p1.. pn of an object; `uniform` is passed on to the broadcast."""
+    """Replicas p1.. pn of an object; `uniform` is passed on to the broadcast layer."""
     return [Replica(pid, object, order[pid]) for pid in order]
 
 
 def model(nodes: Nodes) -> Model:
-    """Reads may be out of date.  Without a uniform broadcast, a crash can lose an update."""
+    """Reads may be stale. Without uniform broadcast, a crash can lose an update."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,
@@ -111,8 +113,8 @@ answered = services.answered
 operations_over_time = services.operations_over_time
 
 
-@always("SM.S1")
+@always("SM.S1", label="Replica consistency")
 def same_state(system: System) -> Verdict:
-    """Replicas that are up and have carried out equally many updates are in the same state."""
+    """Running replicas that have applied the same number of updates are in the same state."""
     states = ((replica.updates, replica.pid, replica.state) for replica in system.up(Replica))
     return at_most_one_per("update", "holds", states)

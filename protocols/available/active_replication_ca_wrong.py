@@ -1,4 +1,4 @@
-"""Active replication gone wrong."""
+"""Known bugs of active replication."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Delivered
@@ -8,7 +8,9 @@ from protocols.available.active_replication_ca import Replica, Update
 
 @breaks("same_state", search="--set n=2 --timers 0")
 class Impatient(Replica):
-    """A replica carries out its own updates at once, and those of others when they come."""
+    """A replica applies its own updates immediately, without waiting for their turn in the total
+    order.
+    """
 
     @upon(Call)
     def call(self, f: str, value: Value = None) -> None:

@@ -1,27 +1,30 @@
-"""Bayou: servers that take bookings on their own, and agree later who moves.
+"""Bayou: optimistic replication with tentative and committed writes.
 
-Promise  Always available: a server takes a booking alone, whoever is dead or cut off.  What it
-         tells is *tentative*: it may change when earlier bookings of others become known.  It is
-         final as soon as the primary has committed it.  When nobody books any more, all servers
-         come to hold the same calendar.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  Servers crash, any number of
-         them, and come back with what they wrote to disk.  Nobody lies.
-How      Each booking names the hours that it could take, in the order of its wishes.  A server
-         keeps a log of bookings, and its calendar is what comes of it: each takes the first hour
-         that is still free.  Now and then two servers meet, and one tells the other what it has
-         missed.  That one puts it where it belongs, and works out its calendar anew.
-Why      All order the same bookings alike: first those that are committed, in the order of the
-         primary, then the others by their time.  What comes of a log depends on nothing but the
-         log.
-Roles    s1, s2, .. take `Book`; s1 is the primary.  If it is away, everything goes on, but stays
-         tentative.  c1, c2, .. are clients that may move (`Move`) from one server to another.
-Session  A client tells what it has seen, and a server that knows less does not serve it: it asks
-         again later, or elsewhere.  So it finds its own bookings again.  With session=false every
-         server serves it, and may show it less than the last one.
-Cost     No message for a booking, or 2 for a client that may move; 2 messages for a meeting,
-         however much there is to tell.
-Source   Terry et al., "Managing update conflicts in Bayou" (1995), whose example this is; Chase,
-         "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
+Promise  Always available: a server accepts a booking on its own, despite crashes and partitions.
+         The result is *tentative*: it may change when the server receives earlier bookings from
+         other servers. It is final once the primary has committed it. Eventual consistency: when
+         bookings stop, all servers converge to the same calendar.
+Model    Asynchronous. Links lose, delay, reorder and duplicate messages. Any number of servers may
+         crash, and recover with their stable storage. No Byzantine faults.
+How      Each booking lists its acceptable hours in order of preference. A server keeps a log of
+         bookings and computes its calendar by replaying the log: each booking takes the first of
+         its hours that is still free. Periodically two servers run anti-entropy, in which one sends
+         the other the bookings that it lacks. The receiver inserts them into its log and recomputes
+         its calendar.
+Why      All servers order the same bookings in the same way: first the committed ones, in the
+         primary's order, then the tentative ones by timestamp. Replay is deterministic: the
+         calendar depends only on the log.
+Roles    s1, s2, .. accept `Book`; s1 is the primary. While it is unreachable, the service
+         continues, but bookings stay tentative. c1, c2, .. are clients that may switch servers
+         (`Move`).
+Session  Session guarantees: a client sends a version vector of the bookings that it has seen, and a
+         server that lacks any of them does not reply. The client retries later, or at another
+         server, so it always reads its own writes. With session=false every server replies, and may
+         show the client an older state than the previous server did.
+Cost     No messages for a booking, or 2 with a mobile client; 2 messages for an anti-entropy
+         session, however many bookings it transfers.
+Source   Terry et al., "Managing update conflicts in Bayou" (1995), from which the example is taken;
+         Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
 from collections.abc import Iterable
@@ -38,7 +41,7 @@ Stamp = tuple[int, Pid]
 
 
 class Booking(Record, order=True):
-    """What somebody wants, best first; ordered by its time."""
+    """A request for one of several hours, in order of preference. Bookings sort by timestamp."""
 
     stamp: Stamp
     who: str
@@ -46,7 +49,7 @@ class Booking(Record, order=True):
 
 
 Log = tuple[Booking, ...]
-Known = Map[Pid, int]  # the last booking of each server, and so all before it
+Known = Map[Pid, int]  # version vector: the timestamp of each server's latest booking
 Calendar = Map[Hour, str]
 
 
@@ -69,13 +72,13 @@ class Meet(Timer):                 other: Pid
 
 
 class Client(Role):
-    """Works with one server after the other."""
+    """A mobile client that uses one server at a time."""
 
     session: bool
     home: Pid = stable("s1")
     number: int = stable(0)
-    seen: Known = stable(Map())  # from any server
-    shown: Known = stable(Map())  # what the last one knew
+    seen: Known = stable(Map())  # bookings seen at any server
+    shown: Known = stable(Map())  # version vector in the latest reply
     pending: Request | None = None
 
     @upon(Book)
@@ -86,7 +89,7 @@ class Client(Role):
 
     @upon(Look)
     def look(self) -> None:
-        """To book nothing is to look."""
+        """Read the calendar by sending an empty booking."""
         self.book("", ())
 
     @upon(Retry)
@@ -106,7 +109,7 @@ class Client(Role):
 
     @upon(Move)
     def move(self, to: Pid) -> None:
-        """It gives up what has not been answered: nobody knows whether that took effect."""
+        """Switch servers and abandon any pending request, which may or may not have taken effect."""
         self.home, self.pending = to, None
         self.cancel_timer(Retry())
 
@@ -128,7 +131,7 @@ class Server(Role):
     clock: int = stable(0)
     committed: Log = stable(())
     tentative: Log = stable(())
-    replies: Map[Pid, Reply] = stable(Map())  # the last one to each client
+    replies: Map[Pid, Reply] = stable(Map())  # the latest reply to each client
     calendar: Calendar = Map()
 
     def start(self) -> None:
@@ -141,7 +144,7 @@ class Server(Role):
 
     @upon(Book)
     def book(self, who: str, hours: tuple[Hour, ...]) -> None:
-        """Take it, and tell what it looks like from here."""
+        """Accept the booking and output its result according to the local log."""
         before = self.calendar
         self.add(who, hours)
         hour = next((hour for hour in hours if self.calendar.get(hour) != before.get(hour)), None)
@@ -153,7 +156,9 @@ class Server(Role):
 
     @upon(Request)
     def serve(self, src: Pid, number: int, who: str, hours: tuple[Hour, ...], seen: Known) -> None:
-        """Serve each request once, and nobody who has seen more than is known here."""
+        """Execute each request once, and only if this server has every booking that the client has
+        seen.
+        """
         last = self.replies.get(src)
         if covers(self.known(), seen) and (last is None or last.number < number):
             if hours:
@@ -164,7 +169,7 @@ class Server(Role):
             self.send(last, to=src)
 
     def learn(self, committed: Iterable[Booking], tentative: Iterable[Booking]) -> None:
-        """Put everything where it belongs; the primary commits what it hears of."""
+        """Merge bookings into the log and replay it. The primary commits every booking it receives."""
         final = (*self.committed, *committed)
         rest = tuple(sorted({*self.tentative, *tentative} - {*final}))
         if self.primary:
@@ -174,7 +179,7 @@ class Server(Role):
         self.calendar = self.replayed()
 
     def replayed(self) -> Calendar:
-        """Each takes the first hour that is still free when its turn comes."""
+        """Replay the log: each booking takes the first of its hours that is still free."""
         taken: dict[Hour, str] = {}
         for booking in self.log():
             free = [hour for hour in booking.hours if hour not in taken]
@@ -183,7 +188,7 @@ class Server(Role):
 
     @upon(Meet)
     def meet(self, other: Pid) -> None:
-        """Ask another one what is new."""
+        """Start anti-entropy: ask another server for the bookings that this one lacks."""
         self.send(Pull(len(self.committed), self.known()), to=other)
         self.set_timer(Meet(other))
 
@@ -195,14 +200,14 @@ class Server(Role):
 
     @upon(Pull)
     def tell(self, src: Pid, committed: int, known: Known) -> None:
-        """All at once: if a part got lost, nobody would miss it."""
+        """Send all missing bookings in one message, because a lost part would go undetected."""
         new = tuple(b for b in self.tentative if b.stamp[0] > known.get(b.stamp[1], 0))
         if new or committed < len(self.committed):
             self.send(Push(committed, self.committed[committed:], new), to=src)
 
     @upon(Push)
     def hear(self, src: Pid, start: int, committed: Log, tentative: Log) -> None:
-        """What comes twice, or late, adds nothing."""
+        """Merge the received bookings. Duplicate and late messages have no effect."""
         self.learn(committed[len(self.committed) - start :], tentative)
 
     def __pane__(self) -> Pane:
@@ -230,16 +235,16 @@ label_as(Push, lambda m: f"committed {as_log(m.committed)} · tentative {as_log(
 
 
 def setup(servers: int = 2, clients: int = 0, session: bool = True) -> Nodes:
-    """Servers s1.., of which s1 is the primary, and clients c1.., that begin there and may move."""
+    """Servers s1.., with s1 as the primary, and mobile clients c1.. that start at s1."""
     if servers < 1 or clients < 0:
-        raise ValueError("at least one server is needed, and clients is not negative")
+        raise ValueError("servers must be at least 1, and clients must not be negative")
     s = pids("s", servers)
     nodes = [Server(pid, tuple(other for other in s if other != pid), pid == s[0]) for pid in s]
     return [*nodes, *(Client(pid, session) for pid in pids("c", clients))]
 
 
 def model(nodes: Nodes) -> Model:
-    """Without a session nobody promises a client that it finds again what it has seen."""
+    """Without sessions, a client may see an older state than it has seen before."""
     free = any(isinstance(node, Client) and not node.session for node in nodes)
     return Model(
         links=("lossy", "duplicating", "reordering"),
@@ -249,81 +254,81 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Everybody wants ten o'clock."""
+    """Every server receives a booking for ten o'clock."""
     servers = [node.pid for node in nodes if isinstance(node, Server)]
     return [(pid, Book(f"guest{i}", (10, 11, 12))) for i, pid in enumerate(servers, start=1)]
 
 
-@always("BY.S1")
+@always("BY.S1", label="Prefix property")
 def no_gaps(system: System) -> Verdict:
-    """Whoever knows a booking knows all that the same server had taken before."""
+    """A server that has a booking also has all earlier bookings accepted by the same origin."""
     every = {booking for server in system.all(Server) for booking in server.log()}
     for server in system.all(Server):
         known = server.known()
         for time, pid, who in sorted((*b.stamp, b.who) for b in every - {*server.log()}):
             if time < known.get(pid, 0):
-                return Clash(f"{server.pid} has missed what {pid} had taken from {who}")
+                return Clash(f"{server.pid} is missing {who}'s booking, which {pid} accepted")
     return True
 
 
-@always("BY.S2")
+@always("BY.S2", label="Commit order agreement")
 def one_order(system: System) -> Verdict:
-    """Of two servers, one has committed all that the other has, in the same order."""
+    """Of any two committed logs, one is a prefix of the other."""
     longest = max((server.committed for server in system.all(Server)), key=len)
     for server in system.all(Server):
         if server.committed != longest[: len(server.committed)]:
-            return Clash(f"{server.pid} has committed in an order of its own")
+            return Clash(f"{server.pid} has committed bookings in a different order")
     return True
 
 
-@between("BY.S2b")
+@between("BY.S2b", label="Stability of committed writes")
 def final_is_final(before: System, after: System) -> Verdict:
-    """What is committed never moves."""
+    """A committed booking never changes its position in the log."""
     for old, new in zip(before.all(Server), after.all(Server), strict=True):
         if new.committed[: len(old.committed)] != old.committed:
-            return Clash(f"{new.pid} has changed what was final")
+            return Clash(f"{new.pid} changed its committed log")
     return True
 
 
-@always("BY.S4")
+@always("BY.S4", label="Accept order")
 def own_order(system: System) -> Verdict:
-    """What one server has taken stays in that order, everywhere."""
+    """Bookings accepted by one server keep their relative order in every log."""
     for server in system.all(Server):
         last: dict[Pid, int] = {}
         for booking in server.log():
             time, pid = booking.stamp
             if time < last.get(pid, 0):
-                return Clash(f"{server.pid} puts {booking.who} behind a later booking of {pid}")
+                return Clash(f"{server.pid} orders {booking.who} after a later booking of {pid}")
             last[pid] = time
     return True
 
 
-@always("BY.S5")
+@always("BY.S5", label="Session guarantees")
 def nothing_forgotten(system: System) -> Verdict:
-    """No client is shown less than it has seen before, be it its own booking or another one's."""
+    """A client always sees its own bookings and all bookings that it has seen before."""
     for client in system.all(Client):
         if not covers(client.shown, client.seen):
-            return Clash(f"{client.pid} does not find again what it has seen")
+            return Clash(f"{client.pid} no longer sees a booking that it saw earlier")
     return True
 
 
-@always("BY.S3")
+@always("BY.S3", label="Deterministic replay")
 def same_log_same_calendar(system: System) -> Verdict:
-    """Servers that know the same bookings in the same order hold the same calendar."""
+    """Servers with the same log have the same calendar."""
     calendars = ((server.log(), server.pid, server.calendar) for server in system.up(Server))
-    return at_most_one_per("log", "makes", calendars)
+    return at_most_one_per("log", "computes", calendars)
 
 
-@eventually("BY.L1", lasting=False)
+@eventually("BY.L1", lasting=False, label="Eventual consistency")
 def agreed(system: System) -> Verdict:
-    """All servers that are up hold the same bookings, and all of them are final."""
+    """All running servers have the same bookings, and all bookings are committed."""
     logs = {server.committed for server in system.up(Server)}
     return len(logs) == 1 and not any(server.tentative for server in system.up(Server))
 
 
 @picture()
 def calendars(system: System) -> Table:
-    """Who has which hour, as each server sees it; a question mark stands for tentative."""
+    """Each server's calendar; a question mark indicates a tentative booking."""
     cells = {}
     for server in system.all(Server):
         open_ = {booking.who for booking in server.tentative}
@@ -335,6 +340,6 @@ def calendars(system: System) -> Table:
 
 @showpiece()
 def both_have_it(system: System) -> Verdict:
-    """Two servers have promised the same hour to different guests."""
+    """Two servers have given the same hour to different guests."""
     given = [server.calendar for server in system.up(Server)]
     return any(a.get(hour, who) != who for a in given for b in given for hour, who in b.items())

@@ -1,4 +1,4 @@
-"""Bayou gone wrong."""
+"""Known bugs of Bayou."""
 
 from collections.abc import Iterable
 
@@ -8,7 +8,7 @@ from protocols.available.bayou import Booking, Hour, Known, Pull, Push, Server
 
 @breaks("same_log_same_calendar", search="--timers 2")
 class PrefersItsOwn(Server):
-    """What comes of a log depends on who works it out: guests of this server go first."""
+    """Replay depends on the server: each one gives priority to the bookings that it accepted."""
 
     def replayed(self) -> Map[Hour, str]:
         taken: dict[Hour, str] = {}
@@ -20,7 +20,7 @@ class PrefersItsOwn(Server):
 
 @breaks("one_order", search="--timers 0")
 class CommitsAlone(Server):
-    """It takes its own bookings for final, without asking the primary."""
+    """A server commits its own bookings without waiting for the primary."""
 
     def learn(self, committed: Iterable[Booking], tentative: Iterable[Booking]) -> None:
         super().learn(committed, tentative)
@@ -33,8 +33,9 @@ class CommitsAlone(Server):
     search="--ask 's2 Book who=Ann hours=(10,)' --ask 's2 Book who=Bob hours=(11,)' --timers 1",
 )
 class OneByOne(Server):
-    """Each booking travels in a message of its own.  If one gets lost, nobody will ask for it: who
-    has a later one seems to have it, too."""
+    """Each booking is sent in a separate message. A lost booking is never requested again, because
+    a later one advances the version vector past it.
+    """
 
     @upon(Pull)
     def tell(self, src: Pid, committed: int, known: Known) -> None:

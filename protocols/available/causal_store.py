@@ -1,32 +1,35 @@
-"""Causal store: every replica answers at once, and nobody sees an answer before its question.
+"""Causal store: an always-available key-value store with causal consistency.
 
-Promise  Always available: a replica serves its clients alone, whoever is dead or cut off.  Causal:
-         whoever sees a write also sees everything that its writer had seen or written before.
-         Convergent: replicas that have seen the same writes store the same, and in the end all see
-         all writes.  It is not atomic: what one replica has stored, another one may not know yet.
-         It is not even sequential: of two who write at the same time, each may miss the write of
-         the other.  And it is not fifo, as causal memory in the strict sense is: a write may arrive
-         when it has already been overwritten, so that no single order of all writes explains what
-         one client saw.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose; a cut delays.  Nodes
-         crash, any number of them, and come back with what they wrote to disk.  Nobody lies.
-Why      A write carries a vector time: how many writes of each replica its writer had seen.  Others
-         hold it back until they have seen those, too.  Writes that do not know of each other are
-         put in the same order everywhere: by a number that is higher for effects than for their
-         causes, and then by name.
-Roles    p1, p2, .. store, and each serves the clients beside it by `Put` and `Get`.  A replica that
-         comes back from a crash tells what it has seen (SYNC), and the others send what it has
-         missed.  c1, c2, .. are clients that may move (`Move`) from one replica to another.  They
-         carry the vector time of what they have seen, and a replica that has seen less makes them
-         wait.
-Limits   Replicas do not relay writes.  If a writer crashes after reaching only some replicas, the
-         others miss that write, and hold back all that depend on it, until the writer recovers.
-Cost     n-1 messages and 1 disk write for a write, and no delay for the client; nothing for a read.
-         Each of the others needs 1 delay and 1 disk write.  A client that moves pays 2 messages and
-         2 delays for each operation, and waits for what it has seen elsewhere.
+Promise  Always available: a replica serves its clients on its own, despite crashes and partitions.
+         Causal: a client that sees a write also sees everything that the writer had read or written
+         before. Convergent: replicas that have applied the same writes have the same state, and
+         eventually every replica applies every write. The store is not atomic (linearizable): a
+         completed write may not have reached another replica yet. It is not sequentially consistent
+         either: two concurrent writers may each miss the other's write. Unlike causal memory in the
+         strict sense, it is not even FIFO consistent: a write may arrive after it has been
+         overwritten, so that no single order of all writes explains what one client saw.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them; a
+         partition only delays them. Any number of nodes may crash, and recover with their stable
+         storage. No Byzantine faults.
+Why      A write carries a vector clock: the number of writes of each replica that its writer had
+         seen. Other replicas hold the write back until they have applied those writes too.
+         Concurrent writes are ordered in the same way everywhere: by Lamport timestamp, which is
+         higher for an effect than for its cause, and then by replica name.
+Roles    p1, p2, .. are replicas, and each serves `Put` and `Get` for its local clients. A replica
+         that recovers from a crash sends its vector clock (SYNC), and the others send the writes
+         that it has missed. c1, c2, .. are clients that may switch replicas (`Move`). They carry a
+         vector clock of the writes that they have seen, and a replica delays their requests until
+         it has caught up.
+Limits   Replicas do not relay writes. If a writer crashes after reaching only some replicas, the
+         others miss that write, and hold back all writes that depend on it, until the writer
+         recovers.
+Cost     A write takes n-1 messages and 1 disk write, with no delay for the client; a read is local.
+         Each other replica needs 1 delay and 1 disk write. A mobile client pays 2 messages and 2
+         delays per operation, and waits for the writes that it has seen elsewhere.
 Source   Ahamad et al., "Causal memory" (1995), for the strict sense; Bouajjani et al., "On
-         verifying causal consistency" (2017), for this one, causal convergence; Lamport, "Time,
-         clocks" (1978); "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
+         verifying causal consistency" (2017), for the variant used here, causal convergence;
+         Lamport, "Time, clocks" (1978); "Fault-Tolerant Distributed Services and Paxos" (lecture,
+         INF346, 2015).
 """
 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, Role, System, Timer
@@ -36,8 +39,8 @@ from playground.protocol.display import Pane, as_list, as_pairs, describe, label
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 from playground.protocol.replies import no_reply
 
-VectorTime = Map[Pid, int]  # how many writes of each replica
-Stamp = tuple[int, Pid]  # grows along with causes; the name decides between equals
+VectorTime = Map[Pid, int]  # number of writes of each replica
+Stamp = tuple[int, Pid]  # Lamport timestamp; the name breaks ties
 Entry = tuple[Value, Stamp]
 
 
@@ -51,24 +54,24 @@ class Reply(Message):   number: int; value: Value | None; seen: VectorTime
 
 @no_reply
 class Move(Input):
-    """Go on at this replica."""
+    """Switch to another replica."""
 
     to: Pid
 
 
 class Retry(Timer):
-    """There has been no reply for so long that the request may have died with the replica."""
+    """The request timed out; it may have been lost in a crash of the replica."""
 
 
 class Resync(Timer):
-    """A SYNC may have been lost in a crash of the peer, which has made so many writes."""
+    """A SYNC may have been lost in a crash of `peer`, which is known to have made `writes` writes."""
 
     peer: Pid
     writes: int
 
 
 class Client(Role):
-    """Not bound to one replica: it tells the next one what it has seen."""
+    """A mobile client, which sends its causal history (a vector clock) with every request."""
 
     home: Pid = stable("p1")
     seen: VectorTime = stable(Map())
@@ -89,12 +92,12 @@ class Client(Role):
         self.ask()
 
     def carried(self) -> VectorTime:
-        """What the next replica must have seen as well."""
+        """Return the vector clock that a replica must reach before it serves this client."""
         return self.seen
 
     @upon(Retry)
     def ask(self) -> None:
-        """A replica that crashed has forgotten who waits."""
+        """Retransmit the pending request, because a replica that crashes forgets waiting requests."""
         if self.pending is not None:
             self.send(self.pending, to=self.home)
             self.set_timer(Retry())
@@ -111,8 +114,7 @@ class Client(Role):
 
     @upon(Move)
     def move(self, to: Pid) -> None:
-        """It gives up a request that has not been answered: nobody knows whether that took
-        effect."""
+        """Switch replicas and abandon any pending request, which may or may not have taken effect."""
         self.home = to
         self.pending = None
         self.cancel_timer(Retry())
@@ -126,42 +128,43 @@ class Client(Role):
 
 
 def join(a: VectorTime, b: VectorTime) -> VectorTime:
-    """What either of them has seen."""
+    """Return the componentwise maximum of two vector clocks."""
     return Map({pid: max(a.get(pid, 0), b.get(pid, 0)) for pid in {*a, *b}})
 
 
 class Replica(Role):
-    """Stores everything."""
+    """A replica that stores every key."""
 
     all: tuple[Pid, ...]
     store: Map[Key, Entry] = stable(Map())
     vt: VectorTime = stable(Map())
     time: int = stable(0)
     log: tuple[Update, ...] = stable(())  # its own writes
-    replies: Map[Pid, Reply] = stable(Map())  # the last one to each client that moves
-    executed: Map[Pid, int] = stable(Map())  # the number of each such client's last write
-    held: frozenset[Update] = frozenset()  # what has come too early
-    waiting: Map[Pid, Request] = Map()  # from clients that have seen more than it has
-    asked: Map[Pid, VectorTime] = Map()  # what it had seen when it last asked each for the rest
+    replies: Map[Pid, Reply] = stable(Map())  # the latest reply to each mobile client
+    executed: Map[Pid, int] = stable(Map())  # the request number of each client's latest write
+    held: frozenset[Update] = frozenset()  # hold-back queue
+    waiting: Map[Pid, Request] = Map()  # requests of clients that are ahead of this replica
+    asked: Map[Pid, VectorTime] = Map()  # its vector clock in the latest SYNC to each peer
 
     def others(self) -> list[Pid]:
         return [pid for pid in self.all if pid != self.pid]
 
     def recover(self) -> None:
-        """What arrived while it was down is lost, and what it wrote itself may never have been
-        sent."""
+        """Resynchronize: messages that arrived during the crash are lost, and its own writes may
+        never have been sent.
+        """
         for pid in self.others():
             self.ask(pid)
 
     def ask(self, pid: Pid) -> None:
-        """Only once for the same: what was sent for it may be on its way."""
+        """Request missing writes, once per vector clock value: the reply may still be in flight."""
         if self.asked.get(pid) != self.vt:
             self.asked |= {pid: self.vt}
             self.send(Sync(self.vt), to=pid)
 
     @upon(Put)
     def put(self, value: Value, key: Key) -> None:
-        """Store it, and answer at once; the others will hear of it."""
+        """Apply the write locally, reply immediately and propagate it asynchronously."""
         self.write(key, value)
         self.output(Written(value))
 
@@ -184,8 +187,9 @@ class Replica(Role):
 
     @upon(Request)
     def serve(self, src: Pid, number: int, key: Key, value: Value | None, seen: VectorTime) -> None:
-        """Serve each request once, and not before this replica has seen all that the client has
-        seen."""
+        """Execute each request once, after this replica has applied every write that the client has
+        seen.
+        """
         done = self.replies.get(src)
         if done is None or done.number < number:
             self.waiting |= {src: Request(number, key, value, seen)}
@@ -194,7 +198,7 @@ class Replica(Role):
             self.send(done, to=src)
 
     def answer(self) -> None:
-        """Serve those that need not wait any more."""
+        """Serve the waiting requests whose dependencies are now satisfied."""
         for client, (number, key, value, seen) in self.waiting.items():
             if join(seen, self.vt) == self.vt:
                 if value is not None and self.record_write(client, number):
@@ -214,7 +218,7 @@ class Replica(Role):
 
     @upon(Update)
     def hear(self, src: Pid, key: Key, value: Value, vt: VectorTime, stamp: Stamp) -> None:
-        """Hold it back, and then apply all that is ready: one update may make others ready."""
+        """Add the update to the hold-back queue, then apply updates until none is ready."""
         self.held |= {Update(key, value, vt, stamp)}
         while ready := sorted(filter(self.ready, self.held), key=lambda u: u.stamp):
             self.apply(ready[0])
@@ -223,8 +227,7 @@ class Replica(Role):
         self.answer()
 
     def ready(self, update: Update) -> bool:
-        """Is it the next one of its writer, and has everything been applied that the writer had
-        seen?"""
+        """Return whether the update is its writer's next one and all its dependencies are applied."""
         writer = update.stamp[1]
         seen = self.vt | {writer: self.vt.get(writer, 0) + 1}
         return self.is_new(update) and all(n <= seen.get(pid, 0) for pid, n in update.vt.items())
@@ -234,7 +237,7 @@ class Replica(Role):
         return update.vt.get(writer, 0) > self.vt.get(writer, 0)
 
     def apply(self, update: Update) -> None:
-        """If a key is written twice, the higher stamp wins, whichever comes first."""
+        """Apply an update. For each key the highest timestamp wins, regardless of arrival order."""
         writer = update.stamp[1]
         entry = (update.value, update.stamp)
         known = self.store.get(update.key)
@@ -245,8 +248,9 @@ class Replica(Role):
 
     @upon(Sync)
     def help(self, src: Pid, vt: VectorTime) -> None:
-        """Send those of our own writes that the other one has missed.  If we have missed some of
-        its writes, ask for them in turn."""
+        """Send the local writes that the peer lacks, and request any of its writes that are missing
+        here.
+        """
         for update in self.log:
             if update.vt.get(self.pid, 0) > vt.get(self.pid, 0):
                 self.send(update, to=src)
@@ -282,15 +286,15 @@ label_as(Reply, "#{number} {value} · seen {seen}")
 
 
 def setup(n: int = 3, clients: int = 0) -> Nodes:
-    """Replicas p1.., and clients c1.. that begin at p1 and may move."""
+    """Replicas p1.., and mobile clients c1.. that start at p1."""
     if n < 1 or clients < 0:
-        raise ValueError("at least one replica is needed, and clients is not negative")
+        raise ValueError("n must be at least 1, and clients must not be negative")
     p = pids("p", n)
     return [*(Replica(pid, p) for pid in p), *(Client(pid) for pid in pids("c", clients))]
 
 
 def model(nodes: Nodes) -> Model:
-    """All may crash, and no message is lost for good.  Consistency in real time is given up."""
+    """All nodes may crash, and no message is lost permanently. Strong consistency is not promised."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes),
@@ -299,7 +303,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """An effect must not be seen before its cause: p2 writes y when it has read x."""
+    """Create a causal chain: p2 writes y after it has read x."""
     replicas = {node.pid for node in nodes if isinstance(node, Replica)}
     asks: list[Ask] = [("p1", Put("A", "x")), ("p2", Get("x"), Put("B", "y"))]
     asks += [("p3", Get("y"), Get("x"))]
@@ -316,13 +320,14 @@ sequential = registers.sequential
 regular = registers.regular
 atomic = registers.atomic
 answered = registers.answered
-time_monotone = monotone(Replica, "time")
+time_monotone = monotone(Replica, "time", label="Clock monotonicity")
 
 
 @showpiece(("p1", Put("A", "x")), ("p2", Put("B", "x")))
 def concurrent_writes(system: System) -> Verdict:
-    """Two replicas store different values under the same key, and neither has heard of the
-    other's."""
+    """Two replicas store different values for the same key, and neither has received the other's
+    write.
+    """
     replicas = system.up(Replica)
     apart = [(a, b) for a in replicas for b in replicas if a.store.keys() & b.store.keys()]
     return any(a.vt.get(b.pid, 0) < b.vt.get(b.pid, 0) and b.vt.get(a.pid, 0) < a.vt.get(a.pid, 0)
@@ -331,20 +336,21 @@ def concurrent_writes(system: System) -> Verdict:
 
 @showpiece(("p1", Put("A", "x")), ("p2", Put("B", "x")))
 def held_back(system: System) -> Verdict:
-    """An effect overtakes its cause: a replica holds a write back until it has heard of all that
-    the writer had seen."""
+    """An effect overtakes its cause: a replica holds a write back until its dependencies have
+    arrived.
+    """
     return any(replica.held for replica in system.up(Replica))
 
 
-@always("CS.S2")
+@always("CS.S2", label="Strong convergence")
 def same_writes_same_store(system: System) -> Verdict:
-    """Replicas that have seen the same writes store the same."""
+    """Replicas that have applied the same writes have the same state."""
     stores = ((replica.vt, replica.pid, replica.store) for replica in system.all(Replica))
     return at_most_one_per("writes", "stores", stores)
 
 
-@eventually("CS.L1", lasting=False)
+@eventually("CS.L1", lasting=False, label="Eventual delivery")
 def converged(system: System) -> Verdict:
-    """All replicas that are up have seen the same writes, and somebody has written."""
+    """All running replicas have applied the same writes, and there is at least one."""
     seen = {replica.vt for replica in system.up(Replica)}
     return len(seen) == 1 and seen != {Map()}

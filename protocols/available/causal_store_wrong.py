@@ -1,4 +1,4 @@
-"""A causal store gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of the causal store; each breaks one rule."""
 
 from playground.protocol import Map, breaks, stable
 from playground.protocol.registers import Key
@@ -12,7 +12,9 @@ from protocols.available.causal_store import Client, Entry, Replica, Update, Vec
     "--ask 'p3 Get key=y' --ask 'p3 Get key=x' --timers 0",
 )
 class AppliesOnReceipt(Replica):
-    """The replica holds nothing back: in the end everybody sees all writes, but in what order?"""
+    """The replica applies updates on receipt. All writes eventually arrive, but not in causal
+    order.
+    """
 
     def ready(self, update: Update) -> bool:
         return self.is_new(update)
@@ -20,7 +22,7 @@ class AppliesOnReceipt(Replica):
 
 @breaks("CS.S2", search="--ask 'p1 Put key=x value=A' --ask 'p2 Put key=x value=B' --timers 0")
 class LastComes(Replica):
-    """Whatever comes last wins, and that may be a different write at each replica."""
+    """The last write to arrive wins, and that may be a different write at each replica."""
 
     def apply(self, update: Update) -> None:
         super().apply(update)
@@ -33,7 +35,7 @@ class LastComes(Replica):
     search="--ask 'p1 Put key=x value=A' --ask 'p1 Get key=x' --timers 0 --crashes 1",
 )
 class ForgetsStore(Replica):
-    """The vector time is on disk, but the store is not: after a crash, what was seen is gone."""
+    """The vector clock is on stable storage but the data is not, so a crash loses applied writes."""
 
     store: Map[Key, Entry] = Map()
     vt: VectorTime = stable(Map())
@@ -46,7 +48,7 @@ class ForgetsStore(Replica):
     "--ask 'c1 Get key=x' --timers 0",
 )
 class NoSessionVt(Client):
-    """The client tells the next replica nothing, so it may find less than it has already seen."""
+    """The client sends no vector clock, so a new replica may return older data than it has seen."""
 
     def carried(self) -> VectorTime:
         return Map()

@@ -1,21 +1,22 @@
-"""Data types that merge (CRDTs): every replica answers alone, and no conflict is left to anybody.
+"""CRDTs: conflict-free replicated data types (state-based counters, sets and registers).
 
-Promise  Always available: a replica serves its clients without the others.  Replicas that have
-         heard of the same updates are in the same state, in whatever order they heard of them; in
-         the end all have heard of all.  What a value is then, its type says.  None of these types
-         keeps a limit: two replicas may sell the last one.
-Model    Asynchronous.  Links lose, delay, reorder and duplicate.  Any number of nodes crash, and
-         come back with what they wrote to disk.  Nobody lies.
-Why      States only grow, and two of them are merged into their least upper bound: so it does not
-         matter in which order they come, or how often.
-Roles    p1, p2, .. store, and each serves the clients beside it.  When `Gossip` goes off, a replica
+Promise  Always available: a replica serves its clients without contacting the others. Strong
+         eventual consistency: replicas that have received the same updates, in any order, are in
+         the same state, and eventually every replica receives every update. Each type defines the
+         value that results from concurrent updates. None of these types can enforce a bound: two
+         replicas may both sell the last item.
+Model    Asynchronous. Links lose, delay, reorder and duplicate messages. Any number of nodes may
+         crash, and recover with their stable storage. No Byzantine faults.
+Why      States only grow, and a merge computes the least upper bound of two states. It therefore
+         does not matter in which order states arrive, or how often.
+Roles    p1, p2, .. are replicas, and each serves its local clients. When `Gossip` fires, a replica
          sends its whole state to the others.
-Cost     No message, and one disk write, for an update; nothing for a read.  n-1 messages for each
-         replica that gossips.
+Cost     An update takes no messages and one disk write; a read is local. Each replica that gossips
+         sends n-1 messages.
 Source   Shapiro, Preguiça, Baquero and Zawirski, "A Comprehensive Study of Convergent and
          Commutative Replicated Data Types" (2011); Bieniusa et al., "An Optimized Conflict-free
-         Replicated Set" (2012), for the compact one; Burckhardt et al., "Replicated Data Types:
-         Specification, Verification, Optimality" (2014) for what their values should be.
+         Replicated Set" (2012), for the compact OR-Set; Burckhardt et al., "Replicated Data Types:
+         Specification, Verification, Optimality" (2014), for the specifications of the values.
 """
 
 from collections.abc import Iterable
@@ -29,12 +30,12 @@ from playground.protocol.pictures import Cell, Mark, Table, picture
 from playground.protocol.replies import no_reply
 
 Verb = Literal["increment", "decrement", "add", "remove", "assign"]
-Dot = tuple[Pid, int]  # an update: where, and which one of those there
-State = Any  # each type has its own
+Dot = tuple[Pid, int]  # identifies an update by replica and sequence number
+State = Any  # depends on the data type
 
 
 class Done(Record):
-    """An update, and those that its replica had heard of before."""
+    """An update, with the updates that its replica had already received."""
 
     dot: Dot
     verb: Verb
@@ -53,7 +54,7 @@ class Gossip(Timer, periodic=True): pass
 
 
 class Replica(Role):
-    """Stores one value.  The log is only there to check the state against it."""
+    """A replica of one object. Only the properties read the log, to check the state against it."""
 
     others: tuple[Pid, ...]
     state: State = from_setup(stable)
@@ -61,7 +62,7 @@ class Replica(Role):
 
     @upon(Update)
     def update(self, verb: Verb, value: str) -> None:
-        """Change the own state, and answer at once."""
+        """Update the local state and reply immediately."""
         after = frozenset(done.dot for done in self.log)
         dot = (self.pid, 1 + sum(pid == self.pid for pid, _ in after))
         self.state = self.updated(dot, verb, value)
@@ -75,13 +76,13 @@ class Replica(Role):
 
     @upon(Gossip)
     def tell(self) -> None:
-        """Again and again, as messages get lost."""
+        """Send the state to all other replicas, periodically, because messages may be lost."""
         self.send(Merge(self.state, self.log), to=self.others)
         self.set_timer(Gossip())
 
     @upon(Merge)
     def merge(self, src: Pid, state: State, log: frozenset[Done]) -> None:
-        """Pass it on, too: its origin may crash."""
+        """Merge the received state and keep gossiping it, because its origin may crash."""
         self.state = self.merged(self.state, state)
         self.log |= log
         self.set_timer(Gossip())
@@ -90,19 +91,19 @@ class Replica(Role):
         self.set_timer(Gossip())
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
-        """The state after an update; one that the type does not know changes nothing."""
+        """Return the state after an update. An operation that the type lacks has no effect."""
         return self.state
 
     def merged(self, one: State, other: State) -> State:
-        """The least upper bound of two states."""
+        """Return the least upper bound of two states."""
         return one
 
     def value(self) -> Any:
-        """What a client sees."""
+        """Return the value that a client reads."""
         return self.state
 
     def meant(self) -> Any:
-        """What it should see, by what has been done."""
+        """Return the value that the type's specification requires for the logged updates."""
         return self.value()
 
     def __pane__(self) -> Pane:
@@ -114,7 +115,7 @@ def highest(one: Map[Pid, int], other: Map[Pid, int]) -> Map[Pid, int]:
 
 
 class GCounter(Replica):
-    """How often each replica has counted; it only goes up."""
+    """G-Counter: a grow-only counter with one entry per replica."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         own = self.state.get(self.pid, 0)
@@ -134,7 +135,7 @@ class GCounter(Replica):
 
 
 class PnCounter(Replica):
-    """Two counters that go up: what came, and what went."""
+    """PN-Counter: two grow-only counters, one for increments and one for decrements."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         came, went = self.state
@@ -161,7 +162,7 @@ class PnCounter(Replica):
 
 
 class TwoPhaseSet(Replica):
-    """What was ever added, and what was ever removed: that never comes back."""
+    """2P-Set: a set of added and a set of removed elements. A removal is permanent."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         added, removed = self.state
@@ -193,8 +194,9 @@ class TwoPhaseSet(Replica):
 
 
 class OrSet(Replica):
-    """Each time that something is added counts apart.  Who removes it removes what it sees of it:
-    what somebody else adds at the same time stays."""
+    """OR-Set (observed-remove set): every add has a unique tag. A remove deletes only the tags that
+    it has observed, so a concurrent add wins.
+    """
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         entries, removed = self.state
@@ -224,8 +226,9 @@ class OrSet(Replica):
 
 
 class CompactOrSet(OrSet):
-    """The same without a record of what was removed.  It knows how far it has heard of each
-    replica: what that covers, and is not there any more, has been removed."""
+    """An OR-Set without tombstones. It keeps a version vector: a tag that the vector covers but
+    that is absent from the set has been removed.
+    """
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         entries, heard = self.state
@@ -252,20 +255,20 @@ class CompactOrSet(OrSet):
 
 
 def left(entries: Iterable[tuple[str, Dot]], other: State) -> frozenset[tuple[str, Dot]]:
-    """Those that the other one has not heard of."""
+    """Return the entries that the other state's version vector does not cover."""
     return frozenset((element, (pid, n)) for element, (pid, n) in entries
                      if n > other[1].get(pid, 0))  # fmt: skip
 
 
 class LwwRegister(Replica):
-    """The last writer wins.  Of two that write at the same time one is lost."""
+    """LWW-Register: the last writer wins, so one of two concurrent writes is lost."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         time, _, _ = self.state
         return (time + 1, self.name(), value) if verb == "assign" else self.state
 
     def name(self) -> str:
-        """Decides between equal times."""
+        """Return the tie-breaker for equal timestamps."""
         return self.pid
 
     def merged(self, one: State, other: State) -> State:
@@ -280,7 +283,7 @@ class LwwRegister(Replica):
 
 
 class MvRegister(Replica):
-    """Keeps all values of which none is newer than the other: the client has to choose."""
+    """MV-Register (multi-value register): keeps all concurrent values for the client to resolve."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         if verb != "assign":
@@ -309,7 +312,7 @@ def newer(one: tuple[Map[Pid, int], str], other: tuple[Map[Pid, int], str]) -> b
 
 
 def unseen(log: Iterable[Done], made: Verb, undone: Verb) -> list[Done]:
-    """The updates of one kind that no other one has replaced that had heard of them."""
+    """Return the `made` updates that no causally later `undone` update has superseded."""
     log = [*log]
     return [
         done
@@ -359,9 +362,9 @@ label_as(Merge, lambda m: f"state after {as_log(m.log)}" if m.log else "initial 
 
 
 def setup(n: int = 2, type: Kind = "or_set") -> Nodes:
-    """Replicas p1.. pn of a value of this type."""
+    """Replicas p1.. pn of an object of the given type."""
     if n < 1:
-        raise ValueError("somebody must store the value")
+        raise ValueError("n must be at least 1")
     kind, empty = KINDS[type]
     ring = pids("p", n)
     return [kind(pid, tuple(other for other in ring if other != pid), empty) for pid in ring]
@@ -372,7 +375,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Something that the type understands, at two replicas at once."""
+    """Two replicas concurrently apply an update that the type supports."""
     two = ("milk", "tea")
     verb: Verb = "add"
     if isinstance(nodes[0], GCounter | PnCounter):
@@ -382,9 +385,9 @@ def workload(nodes: Nodes) -> list[Ask]:
     return [(node.pid, Update(verb, value)) for node, value in zip(nodes, two, strict=False)]
 
 
-@always("CT.S1")
+@always("CT.S1", label="Commutative, idempotent merge")
 def merges(system: System) -> Verdict:
-    """It does not matter in which order two states are merged, or how often."""
+    """Merging two states gives the same result in either order, and when repeated."""
     replicas = system.all(Replica)
     for one in replicas:
         for other in replicas:
@@ -394,29 +397,29 @@ def merges(system: System) -> Verdict:
     return True
 
 
-@between("CT.S2")
+@between("CT.S2", label="Monotonicity")
 def grows(before: System, after: System) -> Verdict:
-    """A state never goes back: merged with an older one, it stays as it is."""
+    """A state only grows: merging it with an earlier state does not change it."""
     for old, new in zip(before.all(Replica), after.all(Replica), strict=True):
         if new.merged(old.state, new.state) != new.state:
-            return Clash(f"{new.pid} has forgotten something that it had heard of")
+            return Clash(f"{new.pid} lost an update that it had received")
     return True
 
 
-@always("CT.S3")
+@always("CT.S3", label="Strong convergence")
 def convergent(system: System) -> Verdict:
-    """Replicas that have heard of the same updates are in the same state."""
+    """Replicas that have received the same updates are in the same state."""
     states = ((replica.log, replica.pid, replica.state) for replica in system.all(Replica))
     return at_most_one_per("updates", "holds", states)
 
 
-@always("CT.S4")
+@always("CT.S4", label="Data type specification")
 def as_meant(system: System) -> Verdict:
-    """The value is what the updates come to."""
+    """Each replica's value is the one that the type specifies for the updates it has received."""
     for replica in system.all(Replica):
         if replica.value() != replica.meant():
             has, should = said(replica.value()), said(replica.meant())
-            return Clash(f"{replica.pid} has {has}, and not {should}")
+            return Clash(f"{replica.pid} has {has} instead of {should}")
     return True
 
 
@@ -426,16 +429,16 @@ def said(value: Any) -> str:
     )
 
 
-@eventually("CT.L1", lasting=False)
+@eventually("CT.L1", lasting=False, label="Eventual delivery")
 def all_equal(system: System) -> Verdict:
-    """All that are up have heard of the same updates, and of some."""
+    """All running replicas have received the same updates, and there is at least one."""
     logs = {replica.log for replica in system.up(Replica)}
     return len(logs) == 1 and logs != {frozenset()}
 
 
 @picture()
 def replicas(system: System) -> Table:
-    """What each replica would answer, and of how many updates it has heard."""
+    """Each replica's value and the number of updates that it has received."""
     agreed = len({replica.log for replica in system.all(Replica)}) == 1
     mark: Mark = "good" if agreed else "warn"
     rows = [[r.pid, Cell(r.value(), mark), len(r.log)] for r in system.all(Replica)]
@@ -444,5 +447,5 @@ def replicas(system: System) -> Table:
 
 @showpiece(("p1", Update("add", "milk")), ("p2", Update("add", "eggs")))
 def apart(system: System) -> Verdict:
-    """Two replicas have answered differently, and none is wrong."""
+    """Two replicas return different values, and both are correct."""
     return len({r.value() for r in system.up(Replica) if r.log}) > 1

@@ -1,4 +1,4 @@
-"""Data types that merge badly."""
+"""Known bugs of the CRDTs."""
 
 from playground.protocol import breaks
 from protocols.available.crdt import Dot, GCounter, LwwRegister, OrSet, State, Verb
@@ -10,7 +10,7 @@ from protocols.available.crdt import Dot, GCounter, LwwRegister, OrSet, State, V
     search="--set type=g_counter --ask 'p1 Update verb=increment value=1' --duplicates 1",
 )
 class AddMerge(GCounter):
-    """Merging adds the entries up: what comes twice counts twice."""
+    """Merge adds the entries instead of taking the maximum, so a duplicate counts twice."""
 
     def merged(self, one: State, other: State) -> State:
         return one | {pid: n + one.get(pid, 0) for pid, n in other.items()}
@@ -23,7 +23,7 @@ class AddMerge(GCounter):
     "--ask 'p2 Update verb=assign value=B' --timers 2",
 )
 class NoName(LwwRegister):
-    """At equal times each replica keeps its own value."""
+    """Equal timestamps have no tie-breaker, so each replica keeps its own value."""
 
     def name(self) -> str:
         return ""
@@ -36,7 +36,7 @@ class NoName(LwwRegister):
     "--duplicates 1",
 )
 class EarlyGc(OrSet):
-    """Who removes something forgets that it was ever there: an old state brings it back."""
+    """A remove leaves no tombstone, so merging an old state brings the element back."""
 
     def updated(self, dot: Dot, verb: Verb, value: str) -> State:
         entries, removed = super().updated(dot, verb, value)

@@ -1,27 +1,29 @@
-"""Dynamo: a store that always takes a write, and shows later what clashed.
+"""Dynamo: an always-writable key-value store with sloppy quorums and eventual consistency.
 
-Promise  Always writable: a write is done as soon as W nodes have it, be they the right ones or not.
-         No write that was acknowledged is lost, unless somebody who had seen it wrote something
-         newer.  Writes that did not know of each other are kept side by side, and a reader gets
-         them all.  In the end all nodes that should have a key store the same.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose; a cut delays.  Nodes
-         crash, any number of them, and come back with what they wrote to disk.  Nobody lies.
-Where    The nodes form a ring.  A key belongs to the N nodes that follow its place there.  If one
-         of them does not answer, the next node on the ring keeps the write for it, with a *hint*
-         whose it is, and hands it over later.  An owner and its substitute count as one of the W,
-         as the one will hand over to the other.
-Why      A version carries the number of the last write of each client that it knows of, for its own
-         key.  So it is seen whether it replaces another one, or was written at the same time.
-Repair   Who is read and has missed something is told at once.  A node that comes back from a crash
-         compares what it has with the others, by trees of hashes: if two have the same hash for a
-         range of keys, they have the same there; if not, they compare its halves, and at last
-         exchange the few keys in which they differ.
-Quorum   With R + W > N any R nodes that are read have one of the W that were written.  That makes
-         the register regular, if there is one writer and writes stay with the right nodes:
-         sloppy=false, which refuses service in a minority.  With hints it is not so: R nodes may
-         answer none of which has heard of the write.
-Cost     2N messages and 4 delays for a read or a write, and two messages more if the node that is
-         asked is none of the N; a write is 1 disk write at each of them, and one at the client.
+Promise  Always writable: a write completes as soon as W nodes store it, whether or not they own the
+         key. An acknowledged write is never lost, unless a client that has seen it overwrites it.
+         Concurrent writes are kept as siblings, and a read returns all of them. Eventually all
+         owners of a key store the same versions.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them; a
+         partition only delays them. Any number of nodes may crash, and recover with their stable
+         storage. No Byzantine faults.
+Where    The nodes form a ring (consistent hashing). A key is owned by the N nodes that follow its
+         position. Hinted handoff: if an owner does not reply, the next node on the ring stores the
+         write with a *hint* that names the owner, and hands it off later. An owner and its
+         substitute count only once toward W, because the handoff leaves a single copy.
+Why      Each version carries a vector clock for its key: the number of the latest write of each
+         client that it descends from. The clocks show whether one version supersedes another or is
+         concurrent with it.
+Repair   Read repair: a node that returns stale data is updated immediately. Anti-entropy: a node
+         that recovers from a crash compares its data with the others by Merkle trees. If two nodes
+         have the same hash for a key range, they agree on that range. Otherwise they compare its
+         halves, and finally exchange the few keys that differ.
+Quorum   With R + W > N, any R owners that are read include one of the W that were written. The
+         register is then regular if there is one writer and only owners store writes: sloppy=false,
+         which refuses service in a minority. A sloppy quorum gives no such guarantee: R nodes may
+         reply, none of which has received the write.
+Cost     A read or a write takes 2N messages and 4 delays, and two more messages if the coordinator
+         is not an owner. A write takes 1 disk write at each owner and one at the client.
 Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007);
          "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346, 2015).
 """
@@ -37,17 +39,17 @@ from playground.protocol.display import OnDisk, Pane, as_list, as_pairs, describ
 from playground.protocol.pictures import Table, Timeline, picture
 from playground.protocol.registers import Get, Key, Put, Returned, Value, Written
 
-Clock = Map[Pid, int]  # the last write of each client
-Op = tuple[Pid, int]  # whose it is, and the number that the client gave it
-Part = tuple[int, int]  # a range of keys, by their places
+Clock = Map[Pid, int]  # vector clock: the latest write of each client
+Op = tuple[Pid, int]  # the client and its operation number
+Part = tuple[int, int]  # a range of key positions
 
 ALL: Part = (0, 4)
-"""The root of a tree of hashes, with four leaves; large stores have more."""
+"""The root of a Merkle tree with four leaves; a real store has many more."""
 
 
 # fmt: off
 class Version(Record):     value: Value; clock: Clock
-class Siblings(Record):    values: tuple[Value, ...]  # written at the same time
+class Siblings(Record):    values: tuple[Value, ...]  # concurrent values
 class PutKey(Message,   label="PUT"):     op: Op; key: Key; version: Version
 class GetKey(Message,   label="GET"):     op: Op; key: Key
 class Answer(Message,   label="RESULT"):  op: Op; versions: frozenset[Version]
@@ -66,12 +68,12 @@ class Return(Timer):                      owner: Pid
 
 
 def place(key: Key) -> int:
-    """Any hash would do."""
+    """Return the position of a key. Any hash function would do."""
     return sum(map(ord, key))
 
 
 def newest(versions: Iterable[Version]) -> frozenset[Version]:
-    """Without those that another one has known of."""
+    """Return the versions that no other version supersedes."""
     every = frozenset(versions)
     return frozenset(v for v in every if not any(replaces(other, v) for other in every))
 
@@ -81,7 +83,7 @@ def replaces(new: Version, old: Version) -> bool:
 
 
 class Client(Role):
-    """Works with one node, and reads."""
+    """A client that reads through one coordinator."""
 
     home: Pid
     count: int = stable(0)
@@ -97,7 +99,7 @@ class Client(Role):
 
     @upon(Again)
     def ask(self) -> None:
-        """A node that crashed has forgotten who waits."""
+        """Retransmit the pending request, because a node that crashes forgets its requests."""
         if self.pending is not None:
             self.send(self.pending, to=self.home)
             self.set_timer(Again())
@@ -125,7 +127,7 @@ class Client(Role):
 
 
 class Writer(Client):
-    """What it writes replaces what it has seen under the same key."""
+    """A client that also writes. A write supersedes the versions of the key that it has seen."""
 
     @upon(Put)
     def put(self, value: Value, key: Key) -> None:
@@ -145,13 +147,15 @@ def joined(clocks: Iterable[Clock]) -> Clock:
 
 
 def shown(versions: frozenset[Version]) -> Value | None:
-    """One value, or all that are there side by side."""
+    """Return the only value, or all concurrent values as siblings."""
     values = sorted((version.value for version in versions), key=str)
     return Siblings(tuple(values)) if len(values) > 1 else values[0] if values else None
 
 
 class Task(Record):
-    """What a node does for a client: whom it has asked in whose place, and who has answered."""
+    """A coordinator's state for one request: the nodes asked, the owner each stands for, and the
+    replies.
+    """
 
     request: PutKey | GetKey
     places: Map[Pid, Pid]
@@ -159,7 +163,7 @@ class Task(Record):
 
 
 class Node(Role):
-    """Stores keys, keeps writes for others, and asks the right nodes on behalf of clients."""
+    """A node that stores keys, holds hinted writes and coordinates client requests."""
 
     ring: tuple[Pid, ...]
     N: int
@@ -167,11 +171,11 @@ class Node(Role):
     W: int
     sloppy: bool
     store: Map[Key, frozenset[Version]] = stable(Map())
-    hints: Map[Pid, Map[Key, frozenset[Version]]] = stable(Map())  # for their owners
+    hints: Map[Pid, Map[Key, frozenset[Version]]] = stable(Map())  # by owner
     tasks: Map[Pid, Task] = Map()
 
     def owners(self, key: Key) -> tuple[Pid, ...]:
-        """The ring from the place of the key on; the first N own it."""
+        """Return the ring, starting at the key's position. The first N nodes own the key."""
         start = place(key) % len(self.ring)
         return self.ring[start:] + self.ring[:start]
 
@@ -190,11 +194,11 @@ class Node(Role):
             self.tasks |= {client: Task(request, places)}
             self.pursue(client, places)
             self.set_timer(Again())
-        elif task.request == request and not self.is_done(task):  # some may have crashed over it
+        elif task.request == request and not self.is_done(task):  # some may have crashed
             self.pursue(client, task.places.without(*task.answers))
 
     def pursue(self, client: Pid, places: Map[Pid, Pid]) -> None:
-        """Ask these nodes, each in the place of an owner."""
+        """Send the request to these nodes, each on behalf of an owner."""
         request = self.tasks[client].request
         for pid, owner in places.items():
             if isinstance(request, PutKey):
@@ -204,7 +208,7 @@ class Node(Role):
 
     @upon(Again)
     def replace_silent(self) -> None:
-        """For each owner that has not answered, try another node as well."""
+        """On a timeout, also ask a substitute for each owner that has not replied (sloppy quorum)."""
         for client, task in self.tasks.items():
             if self.sloppy and not self.is_done(task):
                 new = self.substitutes(task)
@@ -214,8 +218,9 @@ class Node(Role):
                 self.set_timer(Again())
 
     def substitutes(self, task: Task) -> Map[Pid, Pid]:
-        """The next nodes on the ring.  When there are no more, those whose place is taken: the
-        owner has answered after all, or another substitute."""
+        """Choose the next unused nodes on the ring. If none is left, reuse redundant substitutes:
+        those whose owner, or another substitute for it, has also replied.
+        """
         ring = self.owners(task.request.key)
         taken = {task.places[pid]: pid for pid in reversed(ring) if pid in task.answers}
         silent = [owner for owner in ring[: self.N] if owner not in taken]
@@ -224,15 +229,16 @@ class Node(Role):
         return Map(zip(spare, silent, strict=False))
 
     def is_done(self, task: Task) -> bool:
-        """R nodes have been read, or W places are taken.  An owner and its substitute count once,
-        as they will soon be one copy."""
+        """Return whether R nodes have been read, or W owners are covered. An owner and its
+        substitute count once, because the handoff leaves a single copy.
+        """
         if isinstance(task.request, GetKey):
             return len(task.answers) >= self.R
         return len({task.places[pid] for pid in task.answers}) >= self.W
 
     @upon(Replicate)
     def replicate(self, src: Pid, op: Op, key: Key, version: Version, owner: Pid) -> None:
-        """Keep it; if it is another node's, with a hint."""
+        """Store the version, with a hint if another node is its owner."""
         if owner == self.pid:
             self.keep(key, {version})
         else:
@@ -246,14 +252,14 @@ class Node(Role):
 
     @upon(Fetch)
     def fetch(self, src: Pid, op: Op, key: Key) -> None:
-        """All that is here, also what is kept for others."""
+        """Reply with all local versions of the key, including hinted ones."""
         kept = [hints.get(key, frozenset()) for hints in self.hints.values()]
         here = self.store.get(key, frozenset()).union(*kept)
         self.send(Fetched(op, newest(here)), to=src)
 
     @upon(Stored)
     def stored(self, src: Pid, op: Op, owner: Pid) -> None:
-        """Answer the client when enough places are taken."""
+        """Reply to the client once W owners, or their substitutes, have stored the write."""
         client, _ = op
         task = self.tasks.get(client)
         if task is None or task.request.op != op or self.is_done(task):
@@ -265,7 +271,7 @@ class Node(Role):
 
     @upon(Fetched)
     def fetched(self, src: Pid, op: Op, versions: frozenset[Version]) -> None:
-        """Answer the client when enough nodes have; and those that are behind, at once."""
+        """Reply to the client after R replies, and update the stale nodes (read repair)."""
         client, _ = op
         task = self.tasks.get(client)
         if task is None or task.request.op != op or src in task.answers:
@@ -285,7 +291,7 @@ class Node(Role):
             self.keep(key, versions)
 
     def shared(self, other: Pid, part: Part) -> Map[Key, frozenset[Version]]:
-        """What this node has of the keys in this range that belong to both."""
+        """Return the local versions of the keys in this range that both nodes own."""
         inside = (key for key in self.store if place(key) % ALL[1] in range(*part))
         both = {self.pid, other}
         return Map((k, self.store[k]) for k in inside if both <= {*self.owners(k)[: self.N]})
@@ -295,7 +301,7 @@ class Node(Role):
 
     @upon(Compare)
     def descend(self, src: Pid, part: Part, hash: Digest) -> None:
-        """Where the hashes differ, compare the halves; at a leaf, show what you have."""
+        """If the Merkle hashes differ, compare both halves of the range; at a leaf, send the keys."""
         (low, high), mine = part, self.shared(src, part)
         if digest(mine) == hash:
             return
@@ -307,7 +313,7 @@ class Node(Role):
 
     @upon(Exchange)
     def exchange(self, src: Pid, part: Part, keys: Map[Key, frozenset[Version]]) -> None:
-        """Keep what is new, and answer with what the other one lacks."""
+        """Store the new versions, and reply with any that the sender lacks."""
         for key, versions in keys.items():
             self.keep(key, versions)
         if (mine := self.shared(src, part)) != keys:
@@ -315,7 +321,7 @@ class Node(Role):
 
     @upon(Return)
     def give_back(self, owner: Pid) -> None:
-        """Hand over what was kept for a node, until it says that it has it."""
+        """Send hinted writes to their owner until it acknowledges them (hinted handoff)."""
         for key, versions in self.hints.get(owner, Map()).items():
             self.send(HandOff(key, versions), to=owner)
             self.set_timer(Return(owner))
@@ -327,15 +333,14 @@ class Node(Role):
 
     @upon(Taken)
     def forget(self, src: Pid, key: Key, versions: frozenset[Version]) -> None:
-        """What has come since is still to be handed over."""
+        """Delete the acknowledged hints. Versions that arrived since still need a handoff."""
         kept = self.hints.get(src, Map())
         left = kept.get(key, frozenset()) - versions
         kept = kept | {key: left} if left else kept.without(key)
         self.hints = self.hints | {src: kept} if kept else self.hints.without(src)
 
     def recover(self) -> None:
-        """Compare with the others: a write may have got no further than this disk, and others have
-        been missed."""
+        """Run anti-entropy: this node may have missed writes, or hold the only copy of one."""
         for other in self.ring:
             if other != self.pid:
                 self.compare(other, ALL)
@@ -397,10 +402,9 @@ def setup(
     writers: int = 1,
     readers: int = 1,
 ) -> Nodes:
-    """Nodes n1.. in a ring, and clients w1.. and r1.., each of which works with a node of its
-    own."""
+    """Nodes n1.. in a ring, and writers w1.. and readers r1.., each with its own coordinator."""
     if not 1 <= max(R, W) <= N <= n or min(R, W, writers) < 1 or readers < 0:
-        raise ValueError("R and W are at least 1 and at most N, and N is at most n")
+        raise ValueError("need 1 <= R <= N <= n, 1 <= W <= N, writers >= 1 and readers >= 0")
     ring, clients = pids("n", n), (*pids("w", writers), *pids("r", readers))
     nodes = [Node(pid, ring, N, R, W, sloppy) for pid in ring]
     roles = [Writer] * writers + [Client] * readers
@@ -408,8 +412,9 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """All may crash, and no message is lost for good.  Only a strict quorum, with one writer, is
-    regular."""
+    """All nodes may crash, and no message is lost permanently. The register is regular only with a
+    strict quorum and one writer.
+    """
     stores = [node for node in nodes if isinstance(node, Node)]
     writers = [node for node in nodes if isinstance(node, Writer)]
     strict = not stores[0].sloppy and stores[0].R + stores[0].W > stores[0].N
@@ -427,7 +432,7 @@ acknowledged = ever(Client, "acknowledged")
 
 
 def holders(system: System, put: PutKey) -> list[Pid]:
-    """Who stores what was written, or what has replaced it, be it for somebody else."""
+    """Return the nodes that store the write or a version that supersedes it, hinted or not."""
     found = []
     for node in system.all(Node):
         here = [keys.get(put.key, frozenset()) for keys in (node.store, *node.hints.values())]
@@ -437,31 +442,33 @@ def holders(system: System, put: PutKey) -> list[Pid]:
     return found
 
 
-@always("DY.S1", sees=[acknowledged])
+@always("DY.S1", sees=[acknowledged], label="Write quorum")
 def on_w_nodes(system: System) -> Verdict:
-    """What was acknowledged, or what has replaced it, is on W nodes, be they the right ones or
-    not."""
+    """Every acknowledged write, or a version that supersedes it, is on W nodes, whether owners or
+    substitutes.
+    """
     W = system.all(Node)[0].W
     for pid, put in sorted(system.seen(acknowledged), key=repr):
         if put is not None and len(there := holders(system, put)) < W:
-            where = f"only by {' and '.join(there)}" if there else "by nobody"
-            return Clash(f"{put.version.value}, which {pid} had written, is kept {where}")
+            where = f"only by {' and '.join(there)}" if there else "by no node"
+            return Clash(f"{put.version.value}, written by {pid}, is stored {where}")
     return True
 
 
-@always("DY.S2", sees=[acknowledged])
+@always("DY.S2", sees=[acknowledged], label="Durability")
 def nothing_lost(system: System) -> Verdict:
-    """What was acknowledged is still somewhere, or something that has replaced it."""
+    """Some node stores every acknowledged write, or a version that supersedes it."""
     for pid, put in sorted(system.seen(acknowledged), key=repr):
         if put is not None and not holders(system, put):
-            return Clash(f"{put.version.value}, which {pid} had written, is gone")
+            return Clash(f"{put.version.value}, written by {pid}, is lost")
     return True
 
 
-@eventually("DY.L1", lasting=False)
+@eventually("DY.L1", lasting=False, label="Eventual consistency")
 def converged(system: System) -> Verdict:
-    """Of the nodes that are up, nobody keeps anything for another one any more, and all owners of a
-    key store the same."""
+    """Among the running nodes, all hints have been handed off and all owners of a key store the
+    same versions.
+    """
     nodes = {node.pid: node for node in system.up(Node)}
     for node in nodes.values():
         for key, versions in node.store.items():
@@ -473,7 +480,7 @@ def converged(system: System) -> Verdict:
 
 @picture(sees=[registers.operations])
 def operations_over_time(system: System) -> Timeline:
-    """What each client did, and when.  A read of siblings is what Dynamo intends: A | B."""
+    """Each client's operations over time. Reading siblings, shown as A | B, is intended behavior."""
     history = registers.history_of(system.told(registers.operations))
     several = {op.invoked: op.result.values for op in history if isinstance(op.result, Siblings)}
     shown = [
@@ -487,7 +494,7 @@ def operations_over_time(system: System) -> Timeline:
 
 @picture()
 def copies(system: System) -> Table:
-    """Which node stores what, and what it keeps for others."""
+    """The versions and the hinted writes that each node stores."""
     nodes = system.all(Node)
     keys = sorted({key for node in nodes for keys in (node.store, *node.hints.values())
                    for key in keys})  # fmt: skip
@@ -509,5 +516,5 @@ def _side_by_side(versions: frozenset[Version]) -> str:
 
 @showpiece(("w1", Put("A", "x")), timers=None)
 def hinted(system: System) -> Verdict:
-    """A node keeps a write for another one, which did not answer in time."""
+    """A node stores a hinted write for an owner that did not reply in time."""
     return any(node.hints for node in system.up(Node))

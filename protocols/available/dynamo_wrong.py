@@ -1,4 +1,4 @@
-"""Dynamo gone wrong."""
+"""Known bugs of Dynamo."""
 
 from collections.abc import Iterable
 
@@ -15,8 +15,7 @@ SMALL = "--set n=2 --set N=1 --set R=1 --set W=1 --set readers=0"
     "--ask 'w1 Put value=A key=x' --ask 'w2 Put value=B key=x' --timers 0",
 )
 class LastWriterWins(Node):
-    """Of two writes that did not know of each other it keeps only one, as if the other had been
-    seen."""
+    """A node keeps only one of two concurrent writes, as if it superseded the other."""
 
     def keep(self, key: Key, versions: Iterable[Version]) -> None:
         every = {*self.store.get(key, ()), *versions}
@@ -26,7 +25,7 @@ class LastWriterWins(Node):
 
 @breaks("nothing_lost", search=f"{SMALL} --ask 'w1 Put value=A key=y' --timers 1 --crashes 1")
 class ForgetsHints(Node):
-    """What it keeps for others is in its memory only, and lost in a crash."""
+    """Hinted writes are kept only in memory, so a crash loses them."""
 
     hints: Map[Pid, Map[Key, frozenset[Version]]] = Map()
 
@@ -36,7 +35,7 @@ class ForgetsHints(Node):
     search="--set n=3 --set N=2 --set R=1 --set readers=0 --ask 'w1 Put value=A key=y' --timers 2",
 )
 class CountsTwice(Node):
-    """An owner and its substitute count as two, though the one will hand over to the other."""
+    """An owner and its substitute both count toward W, although the handoff leaves a single copy."""
 
     def is_done(self, task: Task) -> bool:
         return len(task.answers) >= (self.W if isinstance(task.request, PutKey) else self.R)

@@ -1,23 +1,23 @@
-"""Mixture: one account, where to pay in never waits, and to pay out is never wrong.
+"""Mixed consistency: deposits are always available; withdrawals are strongly consistent.
 
-Promise  To pay in is a *weak* operation: any server that is up does it at once, whoever is cut off.
-         To pay out is a *strong* one: the servers agree on it first, and nobody ever gets money
-         that is not there.  Who has paid in can pay out again, unless others were faster.  A
-         balance that is read may be out of date; in the end all servers show the same.
-Model    That of the log below.  All that it cannot do without a majority is to pay out.
-Why      Deposits may come in any order, and none of them can make another operation wrong.  But two
-         withdrawals that are right by themselves may be too much together, so they need an order,
-         which a log gives them.  A withdrawal takes along the deposits that its server knows of.
-         All judge it by these and by what the log has told before, and so come to the same result.
-Roles    p1, p2, .. keep the account over `order`, any log that servers share.  `Again` repeats what
-         may have got lost.
-Limits   Only the server that took a deposit retransmits it.  If it crashes, balances may differ
-         until it recovers, or until a server that knows the deposit handles another payment.
-Cost     2(n-1) messages to pay in, and no delay for the client; nothing to look at the balance.  To
-         pay out costs what the log costs.
+Promise  A deposit is a *weak* operation: any running server executes it immediately, even in a
+         partition. A withdrawal is a *strong* operation: the servers first agree on it, so the
+         account is never overdrawn. A client can withdraw its own deposits, unless others withdraw
+         them first. A balance read may be stale; eventually all servers show the same balance.
+Model    That of the underlying log. Only withdrawals need a majority.
+Why      Deposits commute, and a deposit never invalidates another operation. But two withdrawals
+         that are each covered may together overdraw the account, so a log orders them. A withdrawal
+         carries the deposits that its server has received. Every server checks it against those
+         deposits and the earlier log entries, and so reaches the same result.
+Roles    p1, p2, .. replicate the account over `order`, which can be any replicated log. `Again`
+         retransmits messages that may have been lost.
+Limits   Only the server that took a deposit retransmits it. If it crashes, balances may differ
+         until it recovers, or until a server that has the deposit handles another payment.
+Cost     A deposit takes 2(n-1) messages, with no delay for the client; reading the balance is
+         local. A withdrawal costs one log entry.
 Source   Li et al., "Making Geo-Replicated Systems Fast as Possible, Consistent when Necessary"
-         (2012), who call such operations blue and red; "Fault-Tolerant Distributed Services and
-         Paxos" (lecture, INF346, 2015).
+         (2012), who call such operations blue and red (RedBlue consistency); "Fault-Tolerant
+         Distributed Services and Paxos" (lecture, INF346, 2015).
 """
 
 from collections import Counter
@@ -33,7 +33,7 @@ from playground.protocol.replies import answers
 from playground.protocol.roles import stack
 from protocols.available.crdt import highest
 
-Deposits = Map[Pid, int]  # how much was ever paid in at each server
+Deposits = Map[Pid, int]  # the total deposited at each server
 
 
 # fmt: off
@@ -55,7 +55,7 @@ class Again(Timer):                    pass
 
 
 class Withdrawal(Record):
-    """What the log puts in order: who asks for how much, knowing which deposits."""
+    """A log entry: a withdrawal, with the deposits that its server had received."""
 
     server: Pid
     number: int
@@ -64,23 +64,23 @@ class Withdrawal(Record):
 
 
 class Server(Role):
-    """Serves the clients beside it."""
+    """A replica of the account that serves its local clients."""
 
     all: tuple[Pid, ...]
     patience: Instant
     order: Role = layer()
     deposits: Deposits = stable(Map())
-    behind: frozenset[Pid] = frozenset()  # who may not know them all
-    number: int = stable(0)  # of its last withdrawal
+    behind: frozenset[Pid] = frozenset()  # servers that may lack some deposits
+    number: int = stable(0)  # sequence number of its latest withdrawal
     waiting: frozenset[Withdrawal] = frozenset()
-    slot: Slot = 0  # how far it has carried out the log
-    covered: Deposits = Map()  # those that the log has told of
+    slot: Slot = 0  # the last log slot applied
+    covered: Deposits = Map()  # deposits recorded in the log
     paid_out: int = 0
-    done: frozenset[tuple[Pid, int]] = frozenset()  # withdrawals, as one may get two slots
+    done: frozenset[tuple[Pid, int]] = frozenset()  # applied withdrawals; one may occupy two slots
 
     @upon(PayIn)
     def pay_in(self, amount: int) -> None:
-        """Note it, and answer at once; the others will hear of it."""
+        """Record the deposit, reply immediately and propagate it asynchronously."""
         if amount > 0:
             self.deposits |= {self.pid: self.deposits.get(self.pid, 0) + amount}
             self.output(PaidIn(amount))
@@ -92,7 +92,9 @@ class Server(Role):
 
     @upon(Again)
     def repeat(self) -> None:
-        """Tell those who have not answered, and submit what is not in the log yet."""
+        """Resend deposits to servers that have not acknowledged them, and resubmit pending
+        withdrawals.
+        """
         self.send(News(self.deposits), to=self.behind)
         for withdrawal in sorted(self.waiting, key=lambda w: w.number):
             self.request("order", Submit(withdrawal))
@@ -106,14 +108,14 @@ class Server(Role):
 
     @upon(Seen)
     def note(self, src: Pid, deposits: Deposits) -> None:
-        """It knows all that it has told; is that all that you know?"""
+        """Stop retransmitting to the sender once it has every deposit that this server has."""
         self.deposits = highest(self.deposits, deposits)
         if self.deposits == deposits:
             self.behind -= {src}
 
     @upon(PayOut)
     def pay_out(self, amount: int) -> None:
-        """Let the log decide, and tell it what you know."""
+        """Submit the withdrawal to the log, together with the deposits known here."""
         if amount > 0:
             self.number += 1
             withdrawal = Withdrawal(self.pid, self.number, amount, self.known())
@@ -122,12 +124,12 @@ class Server(Role):
             self.request("order", Submit(withdrawal))
 
     def known(self) -> Deposits:
-        """The deposits that count for a withdrawal from here."""
+        """Return the deposits that a withdrawal submitted here can draw on."""
         return self.deposits
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
-        """Pay out if there is enough, by what the log alone has told: so all decide alike."""
+        """Grant a withdrawal if the deposits in the log cover it, so that all servers decide alike."""
         self.slot = slot
         if isinstance(command, Withdrawal) and (command.server, command.number) not in self.done:
             self.done |= {(command.server, command.number)}
@@ -146,11 +148,11 @@ class Server(Role):
         self.output(Balance(self.balance()))
 
     def balance(self) -> int:
-        """As far as this server knows."""
+        """Return the balance according to this server, which may be stale."""
         return sum(highest(self.deposits, self.covered).values()) - self.paid_out
 
     def recover(self) -> None:
-        """What it noted last may have got no further than its disk."""
+        """Resend the deposits, because the latest may have been stored but never sent."""
         if self.deposits:
             self.share()
 
@@ -174,7 +176,7 @@ label_as(Seen, "deposits {deposits}")
 def setup(
     n: int = 3, patience: Instant = Instant(20), order: Layers = Layers("replication/multi_paxos")
 ) -> Nodes:
-    """Servers p1.. over a log that they share."""
+    """Servers p1.. over a replicated log."""
     if patience < 0:
         raise ValueError("patience must not be negative")
     if len(order) != n or not all(Submit in log.handlers for log in order.values()):
@@ -188,23 +190,23 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If the log has to be told who leads, it is p1."""
+    """Deposit and withdraw at p1, which is also the leader if the log needs one appointed."""
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", PayIn(1), PayOut(1))]
 
 
-@always("MX.S1")
+@always("MX.S1", label="No overdraft")
 def never_overdrawn(system: System) -> Verdict:
-    """No server has ever less than nothing in the account."""
+    """The balance is never negative at any server."""
     for server in system.all(Server):
         if server.balance() < 0:
             return Clash(f"{server.pid} has a balance of {server.balance()}")
     return True
 
 
-@always("MX.S2")
+@always("MX.S2", label="Agreement on withdrawals")
 def same_payments(system: System) -> Verdict:
-    """Servers that have come to the same slot have paid out the same."""
+    """Servers that have applied the log up to the same slot have paid out the same amount."""
     paid = ((server.slot, server.pid, server.paid_out) for server in system.all(Server))
     return at_most_one_per("slot", "has paid out", paid)
 
@@ -212,41 +214,42 @@ def same_payments(system: System) -> Verdict:
 payments = trace(PaidIn, PayOut, PaidOut, Refused)
 
 
-@always("MX.S3", sees=[payments])
+@always("MX.S3", sees=[payments], label="Read your writes")
 def own_money(system: System) -> Verdict:
-    """Nobody is refused what was paid in at the same server before, unless somebody else may have
-    taken it."""
+    """A withdrawal that earlier deposits at the same server cover is not refused, unless other
+    withdrawals may have used them.
+    """
     wanted, own, waiting = 0, Counter[Pid](), Counter[Pid]()
     for pid, event in system.told(payments):
         match event:
-            case PaidIn(amount) if not waiting[pid]:  # else it may have come too late
+            case PaidIn(amount) if not waiting[pid]:  # otherwise it may have arrived too late
                 own[pid] += amount
             case PayOut(amount):
                 wanted += amount
                 waiting[pid] += 1
             case Refused(amount) if wanted <= own[pid]:
-                return Clash(f"{pid} is refused {amount}, and had paid in {own[pid]}")
+                return Clash(f"{pid} is refused {amount} after depositing {own[pid]}")
             case PaidOut() | Refused():
                 waiting[pid] -= 1
     return True
 
 
-@eventually("MX.L1", lasting=False)
+@eventually("MX.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Nobody waits for money."""
+    """No withdrawal is pending at a running server."""
     return not any(server.waiting for server in system.up(Server))
 
 
-@eventually("MX.L2", lasting=False)
+@eventually("MX.L2", lasting=False, label="Convergence")
 def same_balance(system: System) -> Verdict:
-    """All that are up show the same balance, and somebody has paid in."""
+    """All running servers show the same balance, after at least one deposit."""
     up = system.up(Server)
     return len({server.balance() for server in up}) == 1 and any(server.deposits for server in up)
 
 
 @picture()
 def accounts(system: System) -> Table:
-    """The account as each server knows it."""
+    """Each server's view of the account."""
     rows = [
         [s.pid, sum(highest(s.deposits, s.covered).values()), s.paid_out, s.balance()]
         for s in system.all(Server)

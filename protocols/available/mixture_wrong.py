@@ -1,4 +1,4 @@
-"""A mixture gone wrong: what looks like a strong operation is a weak one."""
+"""Known bugs of mixed consistency: withdrawals that only appear to be strongly consistent."""
 
 from playground.protocol import Map, breaks, upon
 from protocols.available.mixture import Deposits, PayOut, Server
@@ -11,8 +11,7 @@ TWO = "--set n=2 --ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p1' --timers 0"
     search=f"{TWO} --ask 'p1 PayIn amount=1' --ask 'p1 PayOut amount=1' --ask 'p2 PayOut amount=1'",
 )
 class ChecksBefore(Server):
-    """It looks whether there is enough when it is asked, and not when the log says that it is the
-    turn of this withdrawal."""
+    """The server checks the balance when it receives a withdrawal, not when the log orders it."""
 
     @upon(PayOut)
     def pay_out(self, amount: int) -> None:
@@ -25,7 +24,7 @@ class ChecksBefore(Server):
 
 @breaks("same_payments", search=f"{TWO} --ask 'p1 PayIn amount=1' --ask 'p2 PayOut amount=1'")
 class CountsAll(Server):
-    """It pays if all the deposits that it knows of are enough, and others may know of fewer."""
+    """The server checks a withdrawal against all its local deposits, which other servers may lack."""
 
     def is_enough(self, amount: int) -> bool:
         return amount <= self.balance()
@@ -33,7 +32,7 @@ class CountsAll(Server):
 
 @breaks("own_money", search=f"{TWO} --ask 'p1 PayIn amount=1 then PayOut amount=1'")
 class TakesNothingAlong(Server):
-    """A withdrawal does not say which deposits its server knows of, so it can come before them."""
+    """A withdrawal does not carry its server's deposits, so it can take effect before them."""
 
     def known(self) -> Deposits:
         return Map()

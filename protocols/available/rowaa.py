@@ -1,38 +1,40 @@
-"""Read one, write all available: fast and always there, until the network splits.
+"""Read one, write all available (ROWAA): replication that tolerates crashes but not partitions.
 
-Promise  As long as the clients know which servers are up, a read asks a single server, and returns
-         what was written last, or what is being written at the same time (a regular register).  One
-         server is enough to go on.  If both sides of a partition have written, that is found out
-         afterwards: it is a conflict, and is not merged.
-Model    A silent server is taken for dead.  Where messages may take any time that is a guess, and
-         in a partition it is wrong: each side goes on alone.  So consistency would need synchrony,
-         which no network here has; the playground reports each breach, but does not call it a bug.
-         With `quorum` nothing depends on time, and a breach would be a bug.  Links lose, delay,
-         reorder and duplicate; nodes crash, and keep what they wrote to disk.
-Why      A write waits for all servers that are available, so each of them can answer a read alone.
-         A server that was not has to be brought up to date before it counts again.
-Roles    c1, c2, .. are the clients; S1, S2, .. store, with a version vector: for each server, in
-         how many writes it took part.  `Silence` drops those that do not answer.  `Probe` asks
-         whether they are back, and compares: the older version is replaced by the newer one
-         (RESOLVE), and if both have gone on alone they are marked.  The next write repairs that.
-Quorum   With `quorum`, nothing is done with less than a majority.  Then one of two sides has to
-         wait, and so does everybody once a majority is down, even if all links are up: availability
-         is traded for consistency.  Majorities alone are not enough for
-         that, for the servers of one may differ, and somebody has to know what is newer.  So writes
-         carry timestamps that are ordered, servers ignore what is older than what they store, and a
-         read takes the newest of a majority.  A writer guesses a timestamp.  If a majority shows a
-         newer one, it writes again, above that.
+Promise  As long as the clients know which servers are up, a read contacts a single server and
+         returns the latest write or a concurrent one (a regular register). One server is enough to
+         continue. If both sides of a partition write (split brain), the conflict is detected
+         afterwards, but not merged.
+Model    A server that does not reply is presumed crashed. With unbounded delays that is a guess,
+         and in a partition it is wrong: each side continues on its own. Consistency would need
+         synchrony, which this network does not provide, so the playground reports each violation
+         but does not call it a bug. With `quorum`, safety does not depend on timing, and a
+         violation would be a bug. Links lose, delay, reorder and duplicate messages; nodes crash,
+         and recover with their stable storage.
+Why      A write waits for all available servers, so any one of them can serve a read. A server that
+         was unavailable must be brought up to date before it counts again.
+Roles    c1, c2, .. are clients. S1, S2, .. store the value with a version vector, which counts the
+         writes that each server took part in. `Silence` drops the servers that have not replied.
+         `Probe` checks whether they are back and compares versions: the newer one replaces the
+         older (RESOLVE), and divergent ones are marked as a conflict. The next write clears the
+         conflict.
+Quorum   With `quorum`, every operation needs a majority. The minority side of a partition then
+         blocks, and all clients block once a majority is down, even if all links are up:
+         availability is traded for consistency. Majorities alone are not enough, because the
+         servers in a majority may disagree about the newest value. So writes carry totally ordered
+         timestamps, servers ignore older writes, and a read returns the newest value in a majority.
+         A writer guesses a timestamp. If a majority reveals a newer one, it writes again with a
+         higher timestamp.
 Limits   Without `quorum` nothing orders concurrent writes: servers may store them in different
-         orders, and differ until the next write.  With or without it, they also differ after a
-         write that its client abandons, since clients probe only while a server is missing.  And of
-         two reads during a write the first may see the new value, and the second the old one.
-Cost     A write is 2n messages and 2 delays, with n servers, and n more messages that tell the
-         servers who took part; each server writes to disk once, and again when it gets that news.
-         A read is 2 messages and 2 delays.  With `quorum` it is 2 messages for each server of a
-         majority, and a write whose timestamp was too low takes 2n messages and 2 delays more.
+         orders, and differ until the next write. With or without it, they also differ after a write
+         that its client abandons, since clients probe only while a server is missing. Of two reads
+         during a write, the first may return the new value and the second the old one.
+Cost     With n servers, a write takes 2n messages and 2 delays, plus n messages that announce the
+         participants; each server writes to disk once for the write and once for that announcement.
+         A read takes 2 messages and 2 delays. With `quorum` it takes 2 messages per server of a
+         majority, and a write whose timestamp was too low takes another 2n messages and 2 delays.
 Source   Kistler and Satyanarayanan, "Disconnected operation in the Coda file system" (1992), as in
-         Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).  One
-         register here, where Coda has files.
+         Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University). This
+         model has one register where Coda has files.
 """
 
 from typing import Annotated
@@ -52,15 +54,15 @@ from playground.protocol.display import (
 )
 from playground.protocol.registers import Read, Returned, Value, Write, Written
 
-Nonce = tuple[int, int]  # numbers the operations of a client, over all its lives
+Nonce = tuple[int, int]  # a client's incarnation and operation number
 WriteId = tuple[Pid, Nonce]
 Vector = Map[Pid, int]
-Found = tuple[Vector, Value | None]  # what a server answers to a read
-Version = tuple[Vector, WriteId, Value | None, bool]  # what a server stores, and is it marked
-Time = tuple[Annotated[int, ranked], WriteId] | tuple[()]  # with `quorum`, the order of the writes
+Found = tuple[Vector, Value | None]  # a server's reply to a read
+Version = tuple[Vector, WriteId, Value | None, bool]  # a server's state, with its conflict flag
+Time = tuple[Annotated[int, ranked], WriteId] | tuple[()]  # orders the writes, with `quorum`
 
 NOTHING: WriteId = ("", (0, 0))
-ZERO: Time = ()  # of what was there before; and of all writes without `quorum`
+ZERO: Time = ()  # timestamp of the initial value, and of all writes without `quorum`
 
 
 # fmt: off
@@ -78,21 +80,21 @@ class Probe(Timer):                       pass
 
 
 class Client(Role):
-    """Takes those that answer for alive, and the others for dead."""
+    """A client that presumes a server crashed when it does not reply in time."""
 
     servers: tuple[Pid, ...]
-    least: int  # with so many servers something can be done
+    least: int  # the minimum number of servers for an operation
     incarnation: int = stable(0)
     count: int = 0
-    n: Nonce | None = None  # the operation that is under way
-    value: Value | None = None  # what it writes; None if it reads
+    n: Nonce | None = None  # the pending operation
+    value: Value | None = None  # the value being written; None for a read
     acks: frozenset[Pid] = frozenset()
     answers: Map[Pid, Found] = Map()
-    missing: frozenset[Pid] = frozenset()  # who was silent
-    here: Map[Pid, Here] = Map()  # who has answered the last probe
+    missing: frozenset[Pid] = frozenset()  # servers that timed out
+    here: Map[Pid, Here] = Map()  # replies to the latest probe
 
     def recover(self) -> None:
-        """No answer to a question of the last life is for this one."""
+        """Start a new incarnation, so that replies to earlier requests are ignored."""
         self.incarnation += 1
 
     def available(self) -> list[Pid]:
@@ -113,7 +115,7 @@ class Client(Role):
         self.ask()
 
     def ask(self) -> None:
-        """Write all that are available, or read any one of them: as many as are needed."""
+        """Send a write to all available servers, or a read to as many as it needs."""
         if self.n is not None and self.value is not None:
             self.send(WriteAll(self.n, self.value, self.timestamp()), to=self.unheard())
         elif self.n is not None:
@@ -121,18 +123,18 @@ class Client(Role):
         self.set_timer(Silence())
 
     def timestamp(self) -> Time:
-        """Of its write."""
+        """Return the timestamp of the pending write."""
         return ZERO
 
     def unheard(self) -> set[Pid]:
-        """Those that it has asked, or would ask, and that have not answered."""
+        """Return the servers that the pending operation needs and that have not replied."""
         if self.value is None:
             return set(self.available()[: self.least]) - self.answers.keys()
         return set(self.available()) - self.acks
 
     @upon(Present)
     def answer(self, src: Pid, n: Nonce, value: Value | None, vv: Vector, t: Time = ZERO) -> None:
-        """One answer is enough for a read, if no quorum is asked for."""
+        """Complete the read after one reply, or after a majority with `quorum`."""
         if n != self.n or self.value is not None:
             return
         self.answers |= {src: (vv, value)}
@@ -147,14 +149,15 @@ class Client(Role):
 
     @upon(Stored)
     def ack(self, src: Pid, n: Nonce, t: Time = ZERO) -> None:
-        """A write needs the answers of all that are available."""
+        """Count the acknowledgment. A write needs one from every available server."""
         if n == self.n and self.value is not None:
             self.acks |= {src}
             self.finish()
 
     def finish(self) -> None:
-        """All have answered.  Tell each of them who took part, so that it can count the write for
-        the others, too."""
+        """Complete the write once all available servers have replied, and announce the participants
+        so that they can update their version vectors.
+        """
         if self.n is None or self.value is None or not self.enough():
             return
         n, value = self.n, self.value
@@ -168,7 +171,9 @@ class Client(Role):
 
     @upon(Silence)
     def drop(self) -> None:
-        """Take the silent ones for dead; but if too few are left, start again with all of them."""
+        """On a timeout, presume the silent servers crashed. If too few remain, retry with all
+        servers.
+        """
         if self.n is None:
             return
         self.missing |= self.unheard()
@@ -181,7 +186,7 @@ class Client(Role):
 
     @upon(Probe)
     def probe(self) -> None:
-        """Are they back?"""
+        """Check whether the missing servers are reachable again."""
         if self.missing:
             self.here = Map()
             self.send(WhoIsThere(), to=self.servers)
@@ -189,7 +194,7 @@ class Client(Role):
 
     @upon(Here)
     def compare(self, src: Pid, version: Version, t: Time = ZERO) -> None:
-        """A server that is back counts again if it stores the same as those that stayed."""
+        """Readmit a missing server once it stores the same write as an available one."""
         self.here |= {src: Here(version, t)}
         for pid in self.available():
             for back in sorted(self.missing & set(self.here)):
@@ -197,8 +202,7 @@ class Client(Role):
                     self.reconcile(pid, back)
 
     def reconcile(self, one: Pid, other: Pid) -> None:
-        """Tell the one that is back what the others store; and tell them, if it stores something
-        else."""
+        """Send the returning server an available server's version, and the reverse if they differ."""
         mine, its = self.here[one], self.here[other]
         if mine.version[1] == its.version[1]:
             self.missing -= {other}
@@ -218,14 +222,14 @@ class Client(Role):
 
 
 class QuorumClient(Client):
-    """Does nothing without a majority, and puts its write after all that are done."""
+    """A client that needs a majority, and orders its write after all completed writes."""
 
-    number: Annotated[int, ranked] = 0  # of its write, and above all that it had heard of
-    sure: bool = False  # a majority has shown that no write that is done has a higher one
-    found: tuple[Time, Value | None] = (ZERO, None)  # the newest that a server has shown
+    number: Annotated[int, ranked] = 0  # its write's timestamp, above all that it has seen
+    sure: bool = False  # a majority has shown that no completed write has a higher timestamp
+    found: tuple[Time, Value | None] = (ZERO, None)  # the newest timestamp and value in any reply
 
     def begin(self, value: Value | None) -> None:
-        """Guess that nobody has gone further than the last write that it has heard of."""
+        """Start an operation, guessing that the newest write seen so far is still the latest."""
         self.number = max(self.number, number(self.found[0])) + (value is not None)
         self.sure, self.found = False, (ZERO, None)
         super().begin(value)
@@ -244,14 +248,15 @@ class QuorumClient(Client):
 
     @upon(Stored)
     def ack(self, src: Pid, n: Nonce, t: Time = ZERO) -> None:
-        """The server stores this write or a newer one; or it is an answer to the first guess."""
+        """Count an acknowledgment of this write or a newer one; ignore replies to the first guess."""
         if n == self.n and t >= self.timestamp():
             self.found = max(self.found, (t, None), key=timestamp)
             super().ack(src, n, t)
 
     def finish(self) -> None:
-        """If a majority shows something newer, that may have been done before: go beyond it.  What
-        is newer after that was written at the same time."""
+        """Complete the write, or repeat it once with a higher timestamp if the majority has a newer
+        write, which may have completed earlier. Any write that is newer still is concurrent.
+        """
         if self.value is None or not self.enough():
             return
         if self.sure or self.found[0] == self.timestamp():
@@ -262,19 +267,19 @@ class QuorumClient(Client):
 
 
 class Server(Role):
-    """Does what it is told by any client that reaches it."""
+    """A server that executes the requests of any client that can reach it."""
 
     value: Value | None = stable(None)
     vv: Vector = stable(Map())
-    last: WriteId = stable(NOTHING)  # the write that it stores
-    done: Map[Pid, Nonce] = stable(Map())  # the last write of each client
-    counted: Map[Pid, Nonce] = stable(Map())  # the last one of which it knows who took part
+    last: WriteId = stable(NOTHING)  # the write that produced the value
+    done: Map[Pid, Nonce] = stable(Map())  # the latest write of each client
+    counted: Map[Pid, Nonce] = stable(Map())  # the latest write whose participants it has counted
     conflict: bool = stable(False)
     stale: bool = stable(False)
     t: Time = stable(ZERO)
 
     def recover(self) -> None:
-        """What it stores may be old by now: it serves nobody until it has been compared."""
+        """Mark the value as stale: serve no reads until a write or a probe brings it up to date."""
         self.stale = True
 
     @upon(ReadOne)
@@ -284,7 +289,7 @@ class Server(Role):
 
     @upon(WriteAll)
     def store(self, src: Pid, n: Nonce, value: Value, t: Time = ZERO) -> None:
-        """An old write changes nothing; a new write ends a conflict."""
+        """Store a new write, which also clears a conflict. Ignore an old write."""
         if self.is_new(src, n, t):
             self.value, self.last, self.t = value, (src, n), t
             self.conflict = self.stale = False
@@ -293,12 +298,12 @@ class Server(Role):
         self.send(Stored(n, self.t), to=src)
 
     def is_new(self, src: Pid, n: Nonce, t: Time) -> bool:
-        """All that it can tell is whether the same client has written since."""
+        """Return whether the write is this client's latest. Different clients are not ordered."""
         return n > self.done.get(src, (0, 0))
 
     @upon(TookPart)
     def count(self, src: Pid, n: Nonce, who: frozenset[Pid]) -> None:
-        """Count the write for the others, too, but only once."""
+        """Advance the version vector for the other participants, once per write."""
         if n == self.done.get(src) and n != self.counted.get(src):
             self.vv |= {pid: self.vv.get(pid, 0) + 1 for pid in who - {self.pid}}
             self.counted |= {src: n}
@@ -309,8 +314,9 @@ class Server(Role):
 
     @upon(Resolve)
     def resolve(self, src: Pid, version: Version, t: Time = ZERO) -> None:
-        """Take what is newer.  If both have gone on alone it is a conflict: take one of the values,
-        the same one everywhere, and mark it."""
+        """Adopt a newer version. If the versions are concurrent, choose one deterministically and
+        mark a conflict.
+        """
         vv, last, value, _ = version
         self.stale = False
         if vv != self.vv and covers(vv, self.vv):
@@ -330,8 +336,9 @@ class Server(Role):
 
 
 class QuorumServer(Server):
-    """Stores the newest write, and not what comes last.  If it has missed some in a crash, that
-    does not matter: a majority has not."""
+    """A server that keeps the write with the highest timestamp, not the last to arrive. Writes that
+    it misses during a crash do no harm, because a majority has them.
+    """
 
     def recover(self) -> None:
         pass
@@ -341,7 +348,7 @@ class QuorumServer(Server):
 
     @upon(Resolve)
     def resolve(self, src: Pid, version: Version, t: Time = ZERO) -> None:
-        """There is no conflict: of two writes one is newer."""
+        """Adopt a newer version. Timestamps are totally ordered, so there are no conflicts."""
         if t > self.t:
             self.vv, self.last, self.value, self.conflict = version
             self.t = t
@@ -360,7 +367,7 @@ def newest(answers: Map[Pid, Found]) -> Value | None:
 
 
 def covers(one: Vector, other: Vector) -> bool:
-    """Has the first one seen all writes that the other one has seen?"""
+    """Return whether the first version vector dominates or equals the second."""
     return all(n <= one.get(pid, 0) for pid, n in other.items())
 
 
@@ -396,7 +403,7 @@ label_as(
 
 
 def setup(servers: int = 3, clients: int = 2, quorum: bool = False) -> Nodes:
-    """Servers S1.. and clients c1..; with `quorum`, these do nothing without a majority."""
+    """Servers S1.. and clients c1..; with `quorum`, every operation needs a majority."""
     if servers < 1 or clients < 1:
         raise ValueError("at least one server and one client are needed")
     s, c = pids("S", servers), pids("c", clients)
@@ -406,9 +413,10 @@ def setup(servers: int = 3, clients: int = 2, quorum: bool = False) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """All servers but one may be down; with a quorum, a minority.  Across a cut messages are lost,
-    not delayed.  A reader may see first new, then old, even if nothing fails; and without a quorum
-    the register is not even regular, as silence is taken for death."""
+    """All servers but one may crash; with a quorum, only a minority. A partition drops messages
+    instead of delaying them. A new-old inversion is possible even without failures. Without a
+    quorum the register is not even regular, because a timeout is treated as a crash.
+    """
     [client, *_] = [node for node in nodes if isinstance(node, Client)]
     weaker = () if isinstance(client, QuorumClient) else ("regular",)
     return Model(
@@ -434,7 +442,7 @@ APART = "cut {c1, S1} | {c2, S2, S3}"
 
 @showpiece(("c1", Write("A")), ("c2", Write("B")), first=[APART], timers=2)
 def two_sides(system: System) -> Verdict:
-    """The network has split.  Each side takes the other one for dead, and both have written."""
+    """Split brain: each side of a partition presumes the other crashed, and both have written."""
     done = [{*client.available()} for client in system.up(Client) if client.n is None]
     servers = system.up(Server)
     return any(one.isdisjoint(other) for one in done for other in done) and any(
@@ -444,18 +452,19 @@ def two_sides(system: System) -> Verdict:
 
 @showpiece(("c1", Write("A")), ("c2", Read()), first=[APART], sees=regular.sees, timers=2)
 def stale_read(system: System) -> Verdict:
-    """The network has split.  A write is done on one side, and a later read on the other side is
-    answered as if nothing had happened."""
+    """A stale read: a write completes on one side of a partition, and a later read on the other
+    side misses it.
+    """
     return not regular(system)
 
 
-@eventually("RW.L1", lasting=False)
+@eventually("RW.L1", lasting=False, label="Termination")
 def answered(system: System) -> Verdict:
-    """Every operation of a client that is up has returned."""
+    """Every operation of a running client has returned."""
     return all(client.n is None for client in system.up(Client))
 
 
-@eventually("RW.L2", lasting=False)
+@eventually("RW.L2", lasting=False, label="Convergence")
 def unanimous(system: System) -> Verdict:
-    """All servers that are up store the same write, though it may be marked as a conflict."""
+    """All running servers store the same write, although it may be marked as a conflict."""
     return len({server.last for server in system.up(Server)}) == 1

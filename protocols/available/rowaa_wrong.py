@@ -1,4 +1,4 @@
-"""Read one, write all available gone wrong: mistakes that are easily made."""
+"""Known bugs of read one, write all available."""
 
 from playground.protocol import Pid, breaks
 from protocols.available.rowaa import Nonce, QuorumServer, Server, Time
@@ -6,7 +6,7 @@ from protocols.available.rowaa import Nonce, QuorumServer, Server, Time
 
 @breaks("RW.S1", search="rowaa_stale_return --until 1 --timers 0 --recoveries 1")
 class NoValidate(Server):
-    """A server that comes back serves at once, before it has heard what it missed."""
+    """A recovered server serves reads immediately, before it has caught up on missed writes."""
 
     def recover(self) -> None:
         pass
@@ -14,8 +14,9 @@ class NoValidate(Server):
 
 @breaks("RW.S1", search="rowaa_majority_unordered --until 2 --ask 'c3 Read' --timers 0")
 class StoresWhatComes(QuorumServer):
-    """With a quorum, the server stores a write that is older than what it has: a majority of the
-    servers is not enough if nothing tells which write is newer."""
+    """With a quorum, a server overwrites its value with an older write. Majorities are not enough
+    unless servers can tell which write is newer.
+    """
 
     def is_new(self, src: Pid, n: Nonce, t: Time) -> bool:
         return Server.is_new(self, src, n, t)
