@@ -1,13 +1,14 @@
-"""What the totally ordered broadcasts of this family share: places, a log, and a change of view.
+"""Shared parts of the total order broadcasts: sequence numbers, the log and the view change.
 
-Every message gets a place, and all processes deliver by places.  The protocols differ in who gives
-the places, and in how a process knows that nothing can come before the next one.
+Every message is assigned a position (`Place`), and all processes deliver in the order of positions.
+The protocols differ in which process assigns positions, and in how a process knows that no other
+message can precede the next one.
 
-When a process crashes, the others wait for it.  A membership service then tells the first of those
-that are left to lead them to a new view (`NewView`).  They stop, hand over what they have (FLUSH,
-FLUSHED), and get the same rest of the old view (INSTALL).  Once all have it they deliver it and go
-on (INSTALLED, RESUME).  Here you are that service, and must exclude only crashed processes.
-`groups/group_membership` is a real one.
+When a process crashes, the others block. A membership service then asks the first surviving process
+to lead a view change (`NewView`). The members stop, report their messages (FLUSH, FLUSHED), and
+receive the same final log of the old view (INSTALL). Once all have it, they deliver it and continue
+(INSTALLED, RESUME). Here you act as that service, and must exclude only crashed processes.
+`groups/group_membership` implements a real one.
 """
 
 from playground.protocol import Map, Message, Pid, Record, initially, upon
@@ -15,23 +16,23 @@ from playground.protocol.broadcast import Broadcast, Broadcaster, Delivered, Pay
 from playground.protocol.display import Pane, as_list, as_log, describe, label_as, subscript
 from playground.protocol.membership import NewView
 
-Place = tuple[int, Pid]  # a number, and who gave it
+Place = tuple[int, Pid]  # a sequence number, and the process that assigned it
 
 
 class Item(Record):
-    """A message, as its sender numbered it."""
+    """A message with its sender and the sender's sequence number."""
 
     sender: Pid
     seq: int
     m: Payload
 
     def __lt__(self, other: "Item") -> bool:
-        """If a liar uses a number twice, the messages need not be of one type."""
+        """Compare payloads by `repr`: a Byzantine sender may reuse a number with another type."""
         return (self.sender, self.seq, repr(self.m)) < (other.sender, other.seq, repr(other.m))
 
 
 Items = frozenset[Item]
-Log = tuple[Item, ...]  # in the order of delivery
+Log = tuple[Item, ...]  # in delivery order
 Places = Map[Item, Place]
 
 
@@ -51,23 +52,23 @@ label_as(Install, lambda m: f"view {m.view} · {describe(m.members)} · log {as_
 
 
 class Member(Broadcaster):
-    """Delivers messages by their places."""
+    """A group member that delivers messages in the order of their positions."""
 
     all: tuple[Pid, ...]
     members: tuple[Pid, ...] = initially(lambda self: self.all)
     view: int = 1
-    paused: bool = False  # between two views
-    seq: int = 0  # numbers its own messages
-    open: Items = frozenset()  # messages without a place
-    placed: Places = Map()  # those with a place, until it is their turn
-    log: Log = ()  # those that have had their turn
-    delivered: int = 0  # how many of them it has delivered: all, except between two views
-    reports: Map[Pid, Flushed] = Map()  # for the leader of a change of view
+    paused: bool = False  # during a view change
+    seq: int = 0  # sequence number of its latest own message
+    open: Items = frozenset()  # messages not yet ordered
+    placed: Places = Map()  # ordered messages that wait for their predecessors
+    log: Log = ()  # ordered messages whose predecessors are all present
+    delivered: int = 0  # length of the delivered prefix: the whole log, except in a view change
+    reports: Map[Pid, Flushed] = Map()  # collected by the leader of a view change
     installed: frozenset[Pid] = frozenset()
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Number the message, and ask for a place; between two views that has to wait."""
+        """Number the message and submit it for ordering, unless a view change is in progress."""
         self.seq += 1
         item = Item(self.pid, self.seq, m)
         self.open |= {item}
@@ -75,15 +76,15 @@ class Member(Broadcaster):
             self.submit(item)
 
     def submit(self, item: Item) -> None:
-        """Ask for a place."""
+        """Request a position for the message."""
         raise NotImplementedError
 
     def is_new(self, view: int, item: Item) -> bool:
-        """Is it a message of this view that has no place yet?"""
+        """Return whether the message belongs to the current view and is not ordered yet."""
         return view == self.view and item not in self.placed and item not in self.log
 
     def settle(self, item: Item, place: Place) -> None:
-        """The message has its place.  Deliver whatever is next now."""
+        """Record the message's position, and deliver all messages that are now ready."""
         self.open -= {item}
         self.placed |= {item: place}
         self.deliver()
@@ -101,12 +102,14 @@ class Member(Broadcaster):
             self.delivered = len(self.log)
 
     def is_next(self, place: Place) -> bool:
-        """Can nothing come before this place any more?"""
+        """Return whether no other message can still precede this position."""
         return place[0] == len(self.log) + 1
 
     @upon(NewView)
     def lead(self, members: tuple[Pid, ...]) -> None:
-        """Number the view by how many have gone, since you may have missed the one before."""
+        """Start a view change. The view number counts the excluded processes, because the leader
+        may have missed the previous view.
+        """
         view = 1 + len(self.all) - len(members)
         if view > self.view:
             self.reports, self.installed = Map(), frozenset()
@@ -114,7 +117,7 @@ class Member(Broadcaster):
 
     @upon(Flush)
     def flush(self, src: Pid, view: int, members: tuple[Pid, ...]) -> None:
-        """Leave the old view, and hand over all that you have of it."""
+        """Leave the old view, and report all its messages to the leader of the view change."""
         if view > self.view:
             self.view, self.members, self.paused = view, members, True
             self.begin()
@@ -122,14 +125,14 @@ class Member(Broadcaster):
 
     @upon(Flushed)
     def collect(self, src: Pid, view: int, log: Log, placed: Places, open: Items) -> None:
-        """When all have answered, the old view ends in the same way for all."""
+        """Once all members have reported, send them the final log of the old view."""
         if view == self.view and src not in self.reports:
             self.reports |= {src: Flushed(view, log, placed, open)}
             if len(self.reports) == len(self.members):
                 self.send(Install(view, self.members, self.union()), to=self.members)
 
     def union(self) -> Log:
-        """The longest log, then what has a place, then the rest in any fixed order."""
+        """Return the longest log, then the other ordered messages, then the rest in a fixed order."""
         reports = self.reports.values()
         log = max((report.log for report in reports), key=len)
         places = {item: place for report in reports for item, place in report.placed.items()}
@@ -138,8 +141,9 @@ class Member(Broadcaster):
 
     @upon(Install)
     def install(self, src: Pid, view: int, members: tuple[Pid, ...], log: Log) -> None:
-        """Take over the rest of the old view, but do not deliver it yet: if you and the leader
-        crashed now, the others might end the old view in another way."""
+        """Adopt the final log of the old view, but do not deliver it yet: if this process and the
+        leader crashed now, the others might choose a different log.
+        """
         if view == self.view and self.paused:
             self.log += log[len(self.log) :]
             self.open, self.placed = self.open - {*log}, self.placed.without(*log)
@@ -147,7 +151,7 @@ class Member(Broadcaster):
 
     @upon(Installed)
     def count(self, src: Pid, view: int) -> None:
-        """Nobody goes on before all are there: else its messages would come too early."""
+        """Resume only after all members have installed the view, so that no message arrives early."""
         if view == self.view:
             self.installed |= {src}
             if len(self.installed) == len(self.members):
@@ -155,14 +159,14 @@ class Member(Broadcaster):
 
     @upon(Resume)
     def resume(self, src: Pid, view: int) -> None:
-        """Deliver the rest of the old view, and ask again for places where you have none."""
+        """Deliver the rest of the old view, and resubmit the messages that are still unordered."""
         if view == self.view and self.paused:
             self.paused = False
             self.deliver()
             self.go_on()
 
     def begin(self) -> None:
-        """Forget what belonged to the old view."""
+        """Reset the state that belongs to the old view."""
 
     def go_on(self) -> None:
         for item in sorted(self.open):

@@ -1,22 +1,23 @@
-"""Sequencer (ABCAST): one process numbers all messages, and all deliver by its numbers.
+"""Sequencer (ABCAST): total order broadcast in which one process numbers all messages.
 
-Promise  If nobody crashes, every process delivers every message, once, and all in the same order.
-         After a crash the others stop until a new view excludes the crashed process, and then go on
-         in one order.  The sequencer delivers at once: if it crashes right after that, the others
-         may never get the message, or in another place.  With `uniform`, no process delivers a
-         message before all have it: then even those that crash have delivered in the one order.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  A new view excludes only crashed processes.  Nobody
-         lies.
-Why      Nobody has to agree on an order if one process decides it.  The price is a process through
-         which everything goes, and which the others have to replace when it crashes.
-Roles    p1, p2, .. are all alike; the first process of the view is its sequencer.  With `direct`
-         the sender sends its message to all, and the sequencer only adds the number: more
-         messages, but the long ones do not all go through the sequencer.
+Promise  Without crashes, every process delivers every message exactly once, and all deliver in the
+         same order (atomic broadcast). After a crash the others block until a new view excludes the
+         crashed process, and then continue in a common order. The sequencer delivers immediately:
+         if it crashes right afterwards, the others may never deliver that message, or deliver it at
+         another position. With `uniform`, no process delivers a message before all have it, so the
+         order also holds for processes that crash.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. A new view excludes only crashed processes. No
+         Byzantine faults.
+Why      No agreement on the order is needed if one process determines it. The price is a bottleneck
+         through which every message passes, and which must be replaced when it crashes.
+Roles    p1, p2, .. are identical; the first process of the view is the sequencer. With `direct`,
+         the sender sends its message to all, and the sequencer sends only the sequence number. This
+         takes more messages, but large payloads do not all pass through the sequencer.
 Cost     n messages and 2 delays; n-1 messages and 1 delay if the sequencer itself is the sender.
          With `direct` 2(n-1) messages; with `uniform` 3n-2 messages and 4 delays.
 Source   Kaashoek and Tanenbaum, "Group Communication in the Amoeba Distributed Operating System"
-         (1991); with their methods PB and, for `direct`, BB.
+         (1991): their method PB and, for `direct`, BB.
 """
 
 from playground.protocol import Ask, Input, Map, Message, Model, Nodes, Pid, System, Verdict
@@ -29,7 +30,7 @@ from protocols.broadcast._total_order import Item, Member, Place
 
 @no_reply
 class TakeOver(Input, leaves="operator"):
-    """Believe that the sequencer has crashed, and number messages yourself, without a new view."""
+    """Presume that the sequencer has crashed, and take over its role without a view change."""
 
 
 # fmt: off
@@ -42,7 +43,7 @@ class Stable(Message,   label="STABLE"): view: int; place: Place
 
 
 class Process(Member):
-    """Sends its messages to the sequencer, and is one if it comes first in the view."""
+    """A process that sends its messages to the sequencer, the first member of the view."""
 
     sequencer: bool = False
 
@@ -63,7 +64,7 @@ class Process(Member):
 
     @upon(Data)
     def order(self, src: Pid, view: int, item: Item) -> None:
-        """The sequencer gives the next number, and tells the others."""
+        """As the sequencer, assign the next sequence number and announce it."""
         if self.sequencer and self.is_new(view, item):
             place = (len(self.log) + len(self.placed) + 1, self.pid)
             self.settle(item, place)
@@ -74,7 +75,7 @@ class Process(Member):
 
     @upon(Order)
     def obey(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """Deliver by the numbers."""
+        """Deliver messages in the order of their sequence numbers."""
         if self.is_new(view, item):
             self.settle(item, place)
 
@@ -86,9 +87,9 @@ class Process(Member):
 
 
 class Direct(Process):
-    """Sends its messages to all; the sequencer adds no more than the numbers."""
+    """A process that sends its messages to all; the sequencer sends only sequence numbers."""
 
-    numbers: Map[tuple[Pid, int], Place] = Map()  # of messages by their sender and its own number
+    numbers: Map[tuple[Pid, int], Place] = Map()  # keyed by sender and the sender's own number
 
     def begin(self) -> None:
         super().begin()
@@ -99,7 +100,7 @@ class Direct(Process):
 
     @upon(Data)
     def order(self, src: Pid, view: int, item: Item) -> None:
-        """Keep the message until its number is there."""
+        """Buffer the message until its sequence number arrives."""
         if self.is_new(view, item):
             self.open |= {item}
             super().order(src, view, item)
@@ -110,7 +111,7 @@ class Direct(Process):
 
     @upon(Number)
     def note(self, src: Pid, view: int, sender: Pid, seq: int, place: Place) -> None:
-        """Keep the number until its message is there."""
+        """Buffer the sequence number until its message arrives."""
         if view == self.view:
             self.numbers |= {(sender, seq): place}
             self.match()
@@ -122,10 +123,10 @@ class Direct(Process):
 
 
 class Uniform(Process):
-    """Delivers a message only when all have it."""
+    """A process that delivers a message only when it is stable: when all members have it."""
 
     acks: Map[Place, frozenset[Pid]] = Map()
-    stable: frozenset[Place] = frozenset()  # places that all know
+    stable: frozenset[Place] = frozenset()  # positions that all members have acknowledged
 
     def begin(self) -> None:
         super().begin()
@@ -139,14 +140,14 @@ class Uniform(Process):
 
     @upon(Order)
     def obey(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """Keep it, and say so."""
+        """Buffer the ordered message and acknowledge it."""
         super().obey(src, view, item, place)
         if view == self.view:
             self.send(Ack(view, place), to=src)
 
     @upon(Ack)
     def acknowledge(self, src: Pid, view: int, place: Place) -> None:
-        """When all have it, all may deliver it."""
+        """Announce that the message is stable once all members have acknowledged it."""
         known = self.acks.get(place, frozenset())
         if view == self.view and src not in known:
             self.acks |= {place: known | {src}}
@@ -155,7 +156,7 @@ class Uniform(Process):
 
     @upon(Stable)
     def release(self, src: Pid, view: int, place: Place) -> None:
-        """Deliver it in its turn: the message before it may still be missing."""
+        """Mark the message as stable, and deliver it once all earlier messages are delivered."""
         if view == self.view:
             self.stable |= {place}
             self.deliver()
@@ -179,7 +180,7 @@ def setup(n: int = 3, uniform: bool = False, direct: bool = False) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """What a process delivered before it crashed counts only if the broadcast is uniform."""
+    """The guarantees cover the deliveries of a crashed process only if the broadcast is uniform."""
     uniform = () if broadcast.all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
@@ -207,7 +208,7 @@ deliveries = outputs(Delivered)
 
 @showpiece(("p2", Broadcast("withdraw")), sees=[deliveries], crashes=1)
 def paid_alone(system: System) -> Verdict:
-    """The sequencer has delivered a message and crashed before it told anybody."""
+    """The sequencer has delivered a message and crashed before announcing it."""
     up, have = {p.pid for p in system.up(Process)}, {pid for pid, _ in system.seen(deliveries)}
     waiting = any(p.open for p in system.up(Process))
     return bool(have) and not have & up and waiting

@@ -1,4 +1,4 @@
-"""The sequencer gone wrong."""
+"""Known bugs of the sequencer."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.broadcast._total_order import Place
@@ -12,7 +12,7 @@ NEW_VIEW = (
 
 @breaks("total_order")
 class IgnoresGaps(Process):
-    """A process delivers what arrives, and does not wait for lower numbers."""
+    """A process delivers messages on arrival, without waiting for lower sequence numbers."""
 
     def is_next(self, place: Place) -> bool:
         return True
@@ -20,7 +20,7 @@ class IgnoresGaps(Process):
 
 @breaks("uniform_total_order", search=f"--set uniform=true {NEW_VIEW}")
 class OneAckIsEnough(Uniform):
-    """The sequencer takes its own copy for enough, and delivers what nobody else may have."""
+    """The sequencer counts its own copy as stable, and delivers a message that no other may have."""
 
     @upon(Ack)
     def acknowledge(self, src: Pid, view: int, place: Place) -> None:

@@ -1,16 +1,17 @@
-"""Skeen's total order (ABCAST): all processes agree on the place of each message.
+"""Skeen's algorithm (ABCAST): total order broadcast by agreed timestamps.
 
-Promise  If nobody crashes, every process delivers every message, once, and all in the same order.
-         After a crash the others stop until a new view excludes the crashed process, and then go on
-         in one order.  A process that crashes may have delivered messages in another order, or some
-         that nobody else delivers.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  A new view excludes only crashed processes.  Nobody
-         lies.
-Why      Each process proposes a place behind all places that it has seen, and the highest proposal
-         wins.  So a place can only rise.  A message can be delivered when its place is final and
-         below all proposals that are still open: whatever comes later gets a higher one.
-Roles    p1, p2, .. are all alike.  Ties are broken by name.
+Promise  Without crashes, every process delivers every message exactly once, and all deliver in the
+         same order (atomic broadcast). After a crash the others block until a new view excludes the
+         crashed process, and then continue in a common order. A process that crashes may have
+         delivered messages in another order, or messages that no other process delivers.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. A new view excludes only crashed processes. No
+         Byzantine faults.
+Why      Each process proposes a timestamp above all that it has seen, and the highest proposal
+         becomes final. A message's timestamp can therefore only increase. A message can be
+         delivered when its timestamp is final and lower than all pending proposals: any later
+         message gets a higher one.
+Roles    p1, p2, .. are identical. Ties are broken by process name.
 Cost     3(n-1) messages and 3 delays.
 Source   Birman and Joseph, "Reliable Communication in the Presence of Failures" (1987), who credit
          the protocol to Dale Skeen.
@@ -31,21 +32,22 @@ class Final(Message, label="FINAL"): view: int; item: Item; place: Place
 
 
 class Process(Member):
-    """Proposes a place for each message, and delivers by the final ones."""
+    """A process that proposes a timestamp for each message, and delivers in final timestamp order."""
 
-    highest: int = 0  # the highest place that it has seen
-    proposed: Map[Item, Place] = Map()  # its proposals that are still open
-    proposals: Map[Item, frozenset[Place]] = Map()  # those for its own messages
+    highest: int = 0  # the highest timestamp that it has seen
+    proposed: Map[Item, Place] = Map()  # its proposals for messages that are not final yet
+    proposals: Map[Item, frozenset[Place]] = Map()  # proposals received for its own messages
 
     def submit(self, item: Item) -> None:
-        """Only the sender collects proposals.  Another process's message can be open here after a
-        view change, if it overtook RESUME."""
+        """Request proposals, but only for own messages. Another process's message can be pending
+        here after a view change, if it overtook RESUME.
+        """
         if item.sender == self.pid:
             self.send(Data(self.view, item), to=self.members)
 
     @upon(Data)
     def propose(self, src: Pid, view: int, item: Item) -> None:
-        """Propose a place behind all that you have seen."""
+        """Propose a timestamp above all timestamps seen so far."""
         if self.is_new(view, item) and item not in self.proposed:
             self.highest += 1
             self.open |= {item}
@@ -54,7 +56,7 @@ class Process(Member):
 
     @upon(Prop)
     def agree(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """When all have proposed, the highest place is the final one."""
+        """Once all members have proposed, announce the highest proposal as the final timestamp."""
         known = self.proposals.get(item, frozenset())
         if view == self.view and place not in known:
             self.proposals |= {item: known | {place}}
@@ -63,7 +65,7 @@ class Process(Member):
 
     @upon(Final)
     def finish(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """Deliver it when all that is open will come later."""
+        """Record the final timestamp, and deliver the message once no pending one can precede it."""
         if self.is_new(view, item):
             self.highest = max(self.highest, place[0])
             self.proposed = self.proposed.without(item)
@@ -93,7 +95,7 @@ def setup(n: int = 3) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Nothing is promised about what a process delivered before it crashed."""
+    """The guarantees do not cover the deliveries of a process that crashes."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,
@@ -118,7 +120,8 @@ uniform_total_order = broadcast.uniform_total_order
 
 @showpiece()
 def crossed(system: System) -> Verdict:
-    """Two messages have reached two processes in different orders: each proposes another order, and
-    the highest places decide."""
+    """Two messages have reached two processes in different orders, so their proposals conflict. The
+    highest proposals decide.
+    """
     first = {min(p.proposed, key=p.proposed.__getitem__) for p in system.up(Process) if p.proposed}
     return len(first) > 1 and all(len(p.proposed) > 1 for p in system.up(Process))

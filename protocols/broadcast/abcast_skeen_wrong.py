@@ -1,4 +1,4 @@
-"""Skeen's total order gone wrong."""
+"""Known bugs of Skeen's algorithm."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.broadcast._total_order import Item, Place
@@ -7,8 +7,9 @@ from protocols.broadcast.abcast_skeen import Final, Process, Prop
 
 @breaks("total_order")
 class IgnoresOpen(Process):
-    """A process delivers a message as soon as its place is final, even if an open one may still
-    come before it."""
+    """A process delivers a message as soon as its timestamp is final, even if a pending message may
+    still precede it.
+    """
 
     def is_next(self, place: Place) -> bool:
         return True
@@ -16,7 +17,9 @@ class IgnoresOpen(Process):
 
 @breaks("total_order", search="--set n=2 --timers 0")
 class SmallestWins(Process):
-    """The lowest proposal becomes the final place: others may have delivered later ones already."""
+    """The lowest proposal becomes final, although other processes may already have delivered
+    messages with higher timestamps.
+    """
 
     @upon(Prop)
     def agree(self, src: Pid, view: int, item: Item, place: Place) -> None:
@@ -29,7 +32,7 @@ class SmallestWins(Process):
 
 @breaks("total_order", search="--set n=2 --timers 0")
 class IgnoresFinal(Process):
-    """A process does not look at final places, and so proposes some that are taken or passed."""
+    """A process does not advance its clock to final timestamps, so it proposes stale ones."""
 
     @upon(Final)
     def finish(self, src: Pid, view: int, item: Item, place: Place) -> None:

@@ -1,13 +1,13 @@
 """Best-effort broadcast: the sender sends the message to each process in turn.
 
-Promise  If the sender stays up, every process that is up delivers the message, once.  If the sender
-         crashes in the middle, some processes have the message and the others never get it.
-         Nothing is promised about the order.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  Nobody lies.
-Why      Networks carry messages from one computer to one other.  "To all" is a loop, and a crash
-         can come between any two of its turns.  All other broadcasts repair what that breaks.
-Roles    p1, p2, .. are all alike.
+Promise  If the sender does not crash, every correct process delivers the message exactly once. If
+         the sender crashes midway, some processes deliver the message and the others never do.
+         There is no ordering guarantee.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. No Byzantine faults.
+Why      Links are point-to-point, so a broadcast is a loop of sends, and the sender can crash
+         between any two iterations. The stronger broadcasts deal with the consequences.
+Roles    p1, p2, .. are identical.
 Cost     n-1 messages and 1 delay.
 Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994).
 """
@@ -24,21 +24,21 @@ class Msg(Message, label="MSG"): seq: int; m: Payload
 
 
 class Process(Role):
-    """Sends its own messages, and relays none."""
+    """A process that sends its own messages and relays none."""
 
     all: tuple[Pid, ...]
-    seq: int = 0  # numbers its messages
+    seq: int = 0  # sequence number of its latest message
     delivered: frozenset[tuple[Pid, int]] = frozenset()
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """The whole protocol: one message to each."""
+        """Send the message to every process."""
         self.seq += 1
         self.send(Msg(self.seq, m), to=self.all)
 
     @upon(Msg)
     def deliver(self, src: Pid, seq: int, m: Payload) -> None:
-        """Links may duplicate, so deliver each number once."""
+        """Deliver the message unless it is a duplicate."""
         if (src, seq) not in self.delivered:
             self.delivered |= {(src, seq)}
             self.output(Delivered(m, src))
@@ -58,7 +58,7 @@ def setup(n: int = 3) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Nothing is promised about agreement and order."""
+    """Neither agreement nor ordering is guaranteed."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes),
@@ -74,9 +74,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 integrity = broadcast.integrity
 
 
-@eventually(sees=[broadcast.history], lasting=False)
+@eventually(sees=[broadcast.history], lasting=False, label="Validity")
 def validity(system: System) -> Verdict:
-    """Every process that is up has delivered the messages of all senders that are up."""
+    """Every running process has delivered the messages of all running senders."""
     every = broadcast.read(system)
     up = [every.get(p.pid, broadcast.Log()) for p in system.up(Role)]
     due = {message for log in up for message in log.knew}
@@ -94,7 +94,7 @@ deliveries = outputs(Delivered)
 
 @showpiece(sees=[deliveries], crashes=1)
 def partial(system: System) -> Verdict:
-    """The sender has crashed, and one of the others has its message while another one has not."""
+    """The sender has crashed, and only some of the other processes have delivered its message."""
     up, told = {p.pid for p in system.up(Process)}, system.seen(deliveries)
     have = {pid for pid, delivered in told if delivered.sender not in up}
     return bool(up & have) and bool(up - have)

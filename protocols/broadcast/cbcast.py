@@ -1,17 +1,18 @@
-"""Causal broadcast (CBCAST): no process delivers an answer before its question.
+"""Causal broadcast (CBCAST): delivery in happens-before order, using vector clocks.
 
-Promise  If the senders stay up, every process that is up delivers every message, once, and after
-         all that its sender had broadcast or delivered before.  Two messages that do not depend on
-         each other come in any order, which may differ between processes: replicas may diverge.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  Nobody lies.
-Why      Each message carries a vector time: how many messages of each process its sender had
-         delivered.  The others hold it back until they have delivered as many.  So causes come
-         before their effects, as far as they went through this broadcast: it can't know what people
-         told each other on the telephone.
-Roles    p1, p2, .. are all alike.  They send as in `best_effort_broadcast`: if the sender crashes
-         in the middle, some hold back all that depends on that message for ever.
-Cost     n-1 messages and 1 delay.  Each message carries n numbers.
+Promise  If no sender crashes, every correct process delivers every message exactly once, and only
+         after all messages that its sender had previously broadcast or delivered. Concurrent
+         messages may be delivered in different orders at different processes, so replicas may
+         diverge.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. No Byzantine faults.
+Why      Each message carries a vector clock: the number of messages from each process that its
+         sender had delivered. A receiver holds the message back until it has delivered at least as
+         many. Causes therefore precede their effects, provided that they went through this
+         broadcast: it cannot see hidden channels, such as a phone call.
+Roles    p1, p2, .. are identical. They send as in `best_effort_broadcast`: if a sender crashes
+         midway, some processes hold back every message that depends on the lost one forever.
+Cost     n-1 messages and 1 delay. Each message carries n counters.
 Source   Birman, Schiper and Stephenson, "Lightweight Causal and Atomic Group Multicast" (1991).
 """
 
@@ -21,7 +22,7 @@ from playground.protocol.broadcast import Broadcast, Delivered, Payload
 from playground.protocol.display import Pane, as_list, label_as
 from protocols.broadcast import best_effort_broadcast
 
-VectorTime = Map[Pid, int]  # how many messages of each process
+VectorTime = Map[Pid, int]  # number of messages from each process
 
 
 # fmt: off
@@ -30,22 +31,22 @@ class CB(Message): sender: Pid; vt: VectorTime; m: Payload
 
 
 class Process(Role):
-    """Delivers a message after all that its sender had delivered."""
+    """A process that delivers a message only after all its causal predecessors."""
 
     all: tuple[Pid, ...]
-    vt: VectorTime = Map()  # how many it has delivered of each
-    held: frozenset[CB] = frozenset()  # what has come too early
+    vt: VectorTime = Map()  # number of messages delivered from each process
+    held: frozenset[CB] = frozenset()  # hold-back queue
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Deliver it at once, and send it with all that came before it."""
+        """Deliver the message locally, and send it with the current vector clock."""
         self.vt |= {self.pid: self.vt.get(self.pid, 0) + 1}
         self.output(Delivered(m, self.pid))
         self.send(CB(self.pid, self.vt, m), to=set(self.all) - {self.pid})
 
     @upon(CB)
     def hear(self, src: Pid, sender: Pid, vt: VectorTime, m: Payload) -> None:
-        """Hold it back until it is ready; it may release others."""
+        """Add the message to the hold-back queue, then deliver messages until none is ready."""
         self.held |= {CB(sender, vt, m)}
         while ready := sorted(filter(self.ready, self.held), key=lambda cb: cb.sender):
             sender, vt, m = ready[0]
@@ -54,8 +55,9 @@ class Process(Role):
         self.held = frozenset(cb for cb in self.held if self.is_new(cb))
 
     def ready(self, cb: CB) -> bool:
-        """Is it the next one of its sender, and has this process delivered all that the sender had
-        delivered of the others?"""
+        """Return whether the message is its sender's next one, and this process has delivered all
+        other messages that the sender had delivered.
+        """
         next_one = cb.vt.get(cb.sender, 0) == self.vt.get(cb.sender, 0) + 1
         return next_one and all(
             count <= self.vt.get(pid, 0) for pid, count in cb.vt.items() if pid != cb.sender
@@ -82,7 +84,7 @@ def setup(n: int = 3) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Nothing is promised about agreement, nor about messages that do not depend on each other."""
+    """Neither agreement nor an order of concurrent messages is guaranteed."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes),
@@ -99,10 +101,11 @@ def workload(nodes: Nodes) -> list[Ask]:
 integrity = broadcast.integrity
 
 
-@eventually(sees=[broadcast.history], lasting=False)
+@eventually(sees=[broadcast.history], lasting=False, label="Validity")
 def validity(system: System) -> Verdict:
-    """Every process that is up has delivered its own messages, and all others unless a sender has
-    crashed: any message may depend on one that the crash has lost."""
+    """Every running process has delivered its own messages, and all others unless a sender has
+    crashed: any message may depend on one that was lost in the crash.
+    """
     senders = {pid for pid, log in broadcast.read(system).items() if log.knew}
     if senders <= {p.pid for p in system.up(Process)}:
         return best_effort_broadcast.validity(system)
@@ -124,5 +127,5 @@ def held_back(system: System) -> Verdict:
 
 @showpiece(("p1", Broadcast("a")), ("p2", Broadcast("b")), sees=[broadcast.history])
 def diverged(system: System) -> Verdict:
-    """Two processes deliver independent messages in different orders."""
+    """Two processes deliver concurrent messages in different orders."""
     return not broadcast.total_order(system)

@@ -1,4 +1,4 @@
-"""Causal broadcast gone wrong."""
+"""Known bugs of causal broadcast."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Payload
@@ -9,7 +9,7 @@ QUESTION = "--ask 'p1 Broadcast m=question' --ask 'p2 Broadcast m=answer'"
 
 @breaks("causal", search=QUESTION)
 class FifoOnly(Process):
-    """A process compares only the sender's own number: that is no more than FIFO order."""
+    """A process checks only the sender's entry of the vector clock, which gives only FIFO order."""
 
     def ready(self, cb: CB) -> bool:
         return cb.vt[cb.sender] == self.vt.get(cb.sender, 0) + 1
@@ -17,7 +17,7 @@ class FifoOnly(Process):
 
 @breaks("fifo")
 class TakesNewer(Process):
-    """A process takes any newer message of the sender for the next one."""
+    """A process accepts any newer message of the sender, not just the next one."""
 
     def ready(self, cb: CB) -> bool:
         others = [pid for pid in cb.vt if pid != cb.sender]
@@ -26,8 +26,9 @@ class TakesNewer(Process):
 
 @breaks("agreement", search="cb_counts_deliveries --until 2")
 class CountsDeliveries(Process):
-    """A process counts up its own number for each delivery as well: the others then wait for
-    messages that it never sent."""
+    """A process also increments its own entry on every delivery, so the others wait for messages
+    that it never sent.
+    """
 
     @upon(CB)
     def hear(self, src: Pid, sender: Pid, vt: VectorTime, m: Payload) -> None:

@@ -1,15 +1,15 @@
-"""Consensus from total order: decide what is delivered first.
+"""Consensus from total order broadcast: decide the first value delivered.
 
-Promise  Consensus: nobody decides differently, and only what somebody proposed is decided.  All
-         that stay up decide, as far as the broadcast below delivers.
+Promise  Consensus: no two processes decide differently, and only a proposed value is decided. Every
+         correct process decides, provided that the underlying broadcast delivers.
 Model    That of the broadcast.
-Why      All deliver in the same order, so the first message is the same for all.  And
-         `to_broadcast` makes a total order from consensus.  So the two problems are equally hard:
-         what FLP says of one holds for the other, and a detector that is enough for one is enough
-         for both.
-Roles    p1, p2, .. over `order`, any broadcast in total order.  It has to be uniform, since a
-         process that decides and then crashes counts as well.
-Cost     What `order` costs for one message, for each process that proposes.
+Why      All processes deliver in the same order, so all deliver the same message first. Conversely,
+         `to_broadcast` builds total order broadcast from consensus. The two problems are therefore
+         equivalent: the FLP impossibility applies to both, and a failure detector that suffices for
+         one suffices for the other.
+Roles    p1, p2, .. run over `order`, any total order broadcast. It must be uniform, because
+         agreement also covers a process that decides and then crashes.
+Cost     One broadcast of `order` for each process that proposes.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996),
          section 7.
 """
@@ -21,7 +21,7 @@ from playground.protocol.display import Pane, layer_pane
 
 
 class Process(Role):
-    """Tells all what it wants, and takes what comes first."""
+    """A process that broadcasts its proposal and decides the first value that it delivers."""
 
     order: Role = layer()
     decided: Value | None = None
@@ -49,12 +49,12 @@ class Process(Role):
 def setup(
     n: int = 3, uniform: bool = True, order: Layers = Layers("broadcast/abcast_sequencer")
 ) -> Nodes:
-    """Processes p1.. pn; `uniform` is for a broadcast that has such a choice."""
+    """Processes p1.. pn; `uniform` is passed on to a broadcast that has this option."""
     return [Process(pid, order[pid]) for pid in order]
 
 
 def model(nodes: Nodes) -> Model:
-    """What the broadcast assumes comes on top.  Uniform agreement needs a uniform broadcast."""
+    """The broadcast adds its own assumptions. Uniform agreement needs a uniform broadcast."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

@@ -1,4 +1,4 @@
-"""Consensus from total order gone wrong."""
+"""Known bugs of consensus from total order broadcast."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Delivered
@@ -8,7 +8,7 @@ from protocols.broadcast.consensus_from_abcast import Process
 
 @breaks("agreement", search="--set n=2 --timers 0")
 class TrustsItself(Process):
-    """A process decides its own value as soon as it is asked, if it has delivered none by then."""
+    """A process decides its own value as soon as it proposes, unless it has already decided."""
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
@@ -20,7 +20,7 @@ class TrustsItself(Process):
 
 @breaks("irrevocable", search="--set n=2 --timers 0")
 class LastOneWins(Process):
-    """A process takes each message that it delivers for the decision."""
+    """A process decides every value that it delivers, not just the first."""
 
     @upon(Delivered)
     def decide(self, m: Value, sender: Pid) -> None:

@@ -1,14 +1,14 @@
-"""FIFO broadcast (FBCAST): all deliver the messages of a sender in the order in which it sent them.
+"""FIFO broadcast (FBCAST): each sender's messages are delivered in the order sent.
 
-Promise  If the senders stay up, every process that is up delivers every message, once, and those of
-         one sender in the order of their broadcasts.  Nothing is promised about messages of
-         different senders: an answer may come before its question.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  Nobody lies.
-Why      A sender numbers its messages.  A process that has delivered number 3 holds back number 5
-         until it has number 4.
-Roles    p1, p2, .. are all alike.  They send as in `best_effort_broadcast`: if the sender crashes
-         in the middle, some never get that message, and hold back its later ones for ever.
+Promise  If no sender crashes, every correct process delivers every message exactly once, and
+         delivers the messages of each sender in the order of their broadcast. Messages of different
+         senders are not ordered: an answer may be delivered before its question.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. No Byzantine faults.
+Why      Each sender gives its messages sequence numbers. A process that has delivered number 3
+         holds back number 5 until it has delivered number 4.
+Roles    p1, p2, .. are identical. They send as in `best_effort_broadcast`: if a sender crashes
+         midway, some processes never receive that message, and hold back its later ones forever.
 Cost     n-1 messages and 1 delay.
 Source   Birman and Joseph, "Reliable Communication in the Presence of Failures" (1987); Hadzilacos
          and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994).
@@ -27,22 +27,22 @@ class FB(Message): seq: int; m: Payload
 
 
 class Process(Role):
-    """Delivers the messages of each sender by their numbers."""
+    """A process that delivers each sender's messages in the order of their sequence numbers."""
 
     all: tuple[Pid, ...]
-    seq: int = 0  # numbers its own messages
-    last: Map[Pid, int] = Map()  # the number of the last one that it delivered, of each sender
-    held: Map[tuple[Pid, int], Payload] = Map()  # what has come too early
+    seq: int = 0  # sequence number of its latest own message
+    last: Map[Pid, int] = Map()  # the last sequence number delivered from each sender
+    held: Map[tuple[Pid, int], Payload] = Map()  # hold-back queue
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Number it, and send it to each."""
+        """Give the message the next sequence number, and send it to every process."""
         self.seq += 1
         self.send(FB(self.seq, m), to=self.all)
 
     @upon(FB)
     def hear(self, src: Pid, seq: int, m: Payload) -> None:
-        """Hold it back until it is the next one of its sender; it may release others."""
+        """Add the message to the hold-back queue, then deliver its sender's messages in sequence."""
         if seq > self.last.get(src, 0):
             self.held |= {(src, seq): m}
         while (ready := (src, self.next(src))) in self.held:
@@ -69,7 +69,7 @@ def setup(n: int = 3) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Nothing is promised about agreement, nor about messages of different senders."""
+    """Neither agreement nor an order between different senders is guaranteed."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes),
@@ -100,5 +100,5 @@ def held_back(system: System) -> Verdict:
 
 @showpiece(sees=[broadcast.history])
 def answer_first(system: System) -> Verdict:
-    """A process delivers an answer before the question: FIFO order allows that."""
+    """A process delivers an answer before its question, which FIFO order allows."""
     return not broadcast.causal(system)

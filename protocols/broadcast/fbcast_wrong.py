@@ -1,4 +1,4 @@
-"""FIFO broadcast gone wrong."""
+"""Known bugs of FIFO broadcast."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Delivered, Payload
@@ -7,7 +7,7 @@ from protocols.broadcast.fbcast import FB, Process
 
 @breaks("fifo")
 class TakesNewer(Process):
-    """A process delivers whatever is newer than the last one, and so skips what comes late."""
+    """A process delivers any message that is newer than the last one, and so skips late messages."""
 
     @upon(FB)
     def hear(self, src: Pid, seq: int, m: Payload) -> None:
@@ -18,8 +18,7 @@ class TakesNewer(Process):
 
 @breaks("agreement")
 class OneCount(Process):
-    """A process counts the deliveries of all senders together, so it waits for numbers that never
-    come."""
+    """A process uses one counter for all senders, so it waits for sequence numbers that never come."""
 
     def next(self, sender: Pid) -> int:
         return sum(self.last.values()) + 1

@@ -1,18 +1,18 @@
-"""Reliable broadcast: every process relays what is new to it, so all get a message or none.
+"""Reliable broadcast: relaying ensures that all correct processes deliver a message, or none.
 
-Promise  If a process that stays up delivers a message, all that stay up deliver it, once, even if
-         its sender crashed while it sent.  But a process may deliver a message, act on it, and
-         crash before it has relayed it: then the others may never get it.  Nothing is promised
-         about the order.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  Nobody lies.
-Why      A process that has the message has relayed it to all others, or will do so if it stays up.
-         So it no longer matters how far the sender got.
-Roles    p1, p2, .. are all alike.  Each delivers a message first and relays it then, since that
-         serves its user fastest.  With `relay_first` it is the other way round, and that alone
-         makes the broadcast uniform: what one process delivers, even if it crashes, all that stay
-         up deliver.  But this depends on links that lose nothing of what a crashed process had
-         sent; `uniform_reliable_broadcast` depends on a majority instead.
+Promise  If a correct process delivers a message, every correct process delivers it exactly once,
+         even if the sender crashed while sending. But a process may deliver a message, act on it,
+         and crash before relaying it; the others may then never receive it. There is no ordering
+         guarantee.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. No Byzantine faults.
+Why      A process that has the message has relayed it to all others, or will do so unless it
+         crashes. It therefore no longer matters how many processes the sender reached.
+Roles    p1, p2, .. are identical. Each delivers a message first and then relays it, which gives the
+         lowest latency. `relay_first` reverses the two steps, and that alone makes the broadcast
+         uniform: if any process delivers a message, even one that crashes, every correct process
+         does. But this relies on links that deliver everything a crashed process had sent;
+         `uniform_reliable_broadcast` relies on a majority instead.
 Cost     n(n-1) messages and 1 delay; 2 delays if the sender crashes.
 Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994).
 """
@@ -29,21 +29,21 @@ class RB(Message): sender: Pid; seq: int; m: Payload
 
 
 class Process(Role):
-    """Delivers each message that is new to it, and relays it."""
+    """A process that delivers each new message and then relays it."""
 
     all: tuple[Pid, ...]
-    seq: int = 0  # numbers its own messages
+    seq: int = 0  # sequence number of its latest own message
     seen: frozenset[tuple[Pid, int]] = frozenset()
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Treat it like a message that has just arrived."""
+        """Number the message and handle it as if it had just been received."""
         self.seq += 1
         self.hear(self.pid, self.pid, self.seq, m)
 
     @upon(RB)
     def hear(self, src: Pid, sender: Pid, seq: int, m: Payload) -> None:
-        """Only the first copy counts, else it would go round for ever."""
+        """Deliver and relay a message only on first receipt, so that the relaying terminates."""
         if (sender, seq) not in self.seen:
             self.seen |= {(sender, seq)}
             self.react(RB(sender, seq, m))
@@ -60,7 +60,7 @@ class Process(Role):
 
 
 class Careful(Process):
-    """Relays a message before it acts on it."""
+    """A process that relays a message before delivering it."""
 
     def react(self, message: RB) -> None:
         self.relay(message)
@@ -79,7 +79,7 @@ def setup(n: int = 3, relay_first: bool = False) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may crash.  Nothing is promised about the order."""
+    """Any number of processes may crash. There is no ordering guarantee."""
     careful = all(isinstance(node, Careful) for node in nodes)
     uniform = () if careful else ("uniform_agreement",)
     return Model(
@@ -105,9 +105,9 @@ total_order = broadcast.total_order
 relays = sent(RB)
 
 
-@always(sees=[relays])
+@always(sees=[relays], label="Eager relay")
 def relayed(system: System) -> Verdict:
-    """A process that is up has relayed all that it knows."""
+    """A running process has relayed every message that it has received."""
     told = {(pid, message.sender, message.seq) for pid, message in system.seen(relays)}
     for process in system.up(Process):
         for sender, seq in sorted(process.seen):

@@ -1,4 +1,4 @@
-"""Reliable broadcast gone wrong."""
+"""Known bugs of reliable broadcast."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Payload
@@ -7,7 +7,7 @@ from protocols.broadcast.reliable_broadcast import RB, Process
 
 @breaks("agreement", "relayed", search="--crashes 1")
 class OnlySenderSends(Process):
-    """A process relays nothing: the sender will reach everybody, if it stays up."""
+    """Receivers do not relay, so a message reaches all processes only if its sender stays up."""
 
     def relay(self, message: RB) -> None:
         if message.sender == self.pid:
@@ -16,8 +16,9 @@ class OnlySenderSends(Process):
 
 @breaks("integrity")
 class ForgetsRelayed(Process):
-    """A process does not remember its own messages: when one comes back from the others, it
-    delivers it again."""
+    """A process does not record its own messages, so it delivers one again when another process
+    relays it back.
+    """
 
     @upon(RB)
     def hear(self, src: Pid, sender: Pid, seq: int, m: Payload) -> None:

@@ -1,21 +1,23 @@
-"""Total order from consensus: the processes agree on what comes next, again and again.
+"""Total order broadcast from consensus: one consensus instance per batch of messages.
 
-Promise  Every process that stays up delivers every message that any process delivers, once, and all
-         in the same order.  Processes that crash have delivered the beginning of it.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  A minority of the
-         processes crash, and do not come back.  Nobody lies.  Progress needs what the consensus
-         needs.
-Why      Consensus number k decides which messages come next, and everybody waits for its decision.
-         A reliable broadcast has brought the messages to all, so that all can propose them, and the
-         decision only has to name them.  There is no view to change, and nobody to replace.
-Roles    p1, p2, .. are all alike: this loop, over `spread` and one `rounds` after the other.
-         `consensus` may be any protocol that decides.  A process proposes its own messages at once,
-         and those of others when `Help` goes off: their sender may have crashed.
-Cost     n(n-1) messages, and one consensus for each batch of messages.  With Paxos that makes
-         (n-1)(n+5) messages, and 5 delays until all have delivered.
+Promise  Every correct process delivers every message that any process delivers, exactly once, and
+         all deliver in the same order (uniform atomic broadcast). A process that crashes has
+         delivered a prefix of that order.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. A minority
+         of the processes may crash, without recovery. No Byzantine faults. Liveness needs the
+         assumptions of the consensus protocol.
+Why      Consensus instance k decides which messages come next, and every process waits for that
+         decision. Reliable broadcast disseminates the messages, so that every process can propose
+         them and a decision needs only their identifiers. There is no view change, and no sequencer
+         to replace.
+Roles    p1, p2, .. are identical, and run over `spread` and a sequence of instances, `rounds`.
+         `consensus` may be any consensus protocol. A process proposes its own messages immediately,
+         and those of others when `Help` fires, in case their sender has crashed.
+Cost     n(n-1) messages, and one consensus instance per batch. With Paxos that makes (n-1)(n+5)
+         messages, and 5 delays until all have delivered.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996),
          section 7; Ekwall and Schiper, "Solving Atomic Broadcast with Indirect Consensus" (2006),
-         for names in place of messages.
+         for consensus on identifiers instead of messages.
 """
 
 from playground.protocol import Ask, Layers, Map, Model, Nodes, Pid, Role, Timer
@@ -28,7 +30,7 @@ from playground.protocol.roles import stack
 from protocols.broadcast._total_order import Item
 
 
-Name = str  # of a message: its sender, and the number that it has there
+Name = str  # a message identifier: its sender and sequence number
 
 
 # fmt: off
@@ -37,34 +39,34 @@ class Help(Timer): pass
 
 
 class Process(Role):
-    """Agrees with the others on one batch of messages after the other."""
+    """A process that agrees with the others on a sequence of message batches."""
 
-    consensus: Role  # what each round begins as
+    consensus: Role  # the initial state of each instance
     spread: Role = layer()
     rounds: Map[int, Role] = layers(lambda self, k: self.consensus)
-    seq: int = 0  # numbers its own messages
-    known: Map[Name, Item] = Map()  # all that it has got
-    k: int = 1  # the round that comes next
-    proposed: int = 0  # the last round in which it has proposed something
-    decided: Map[int, Value] = Map()  # the names of the messages of each round
-    log: tuple[Name, ...] = ()  # what it has delivered
-    leader: Pid | None = None  # for a consensus that needs to be told
+    seq: int = 0  # sequence number of its latest own message
+    known: Map[Name, Item] = Map()  # all messages received
+    k: int = 1  # the next instance to deliver
+    proposed: int = 0  # the last instance in which it has proposed
+    decided: Map[int, Value] = Map()  # the message identifiers that each instance decided
+    log: tuple[Name, ...] = ()  # delivered messages
+    leader: Pid | None = None  # for a consensus protocol that needs Omega
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """First see to it that all get the message."""
+        """Disseminate the message by reliable broadcast before ordering it."""
         self.seq += 1
         self.request("spread", Broadcast(Item(self.pid, self.seq, m)))
 
     @upon(Delivered, of="spread")
     def hear(self, m: Item, sender: Pid) -> None:
-        """Then see to it that it gets a place, unless the others have done so already."""
+        """Store the message and get it ordered, unless an instance has already decided it."""
         self.known |= {f"{sender}.{m.seq}": m}
         self.deliver()
         self.look()
 
     def look(self) -> None:
-        """Propose your own messages at once.  Those of others have somebody who does."""
+        """Propose own messages immediately; give other senders time to propose theirs."""
         senders = {self.known[name].sender for name in self.open()}
         if self.pid in senders:
             self.propose()
@@ -72,12 +74,12 @@ class Process(Role):
             self.set_timer(Help())
 
     def open(self) -> list[Name]:
-        """What has no place yet."""
+        """Return the identifiers of the received messages that are not delivered yet."""
         return sorted(name for name in self.known if name not in self.log)
 
     @upon(Help)
     def propose(self) -> None:
-        """Propose all that is open, once in each round."""
+        """Propose all undelivered messages, once per instance."""
         if self.open() and self.proposed < self.k:
             self.proposed = self.k
             self.appoint(self.k)
@@ -90,7 +92,7 @@ class Process(Role):
         self.look()
 
     def deliver(self) -> None:
-        """Deliver round by round; a round has to wait for its messages."""
+        """Deliver decided batches in instance order, waiting for any missing messages."""
         while self.k in self.decided:
             names = self.decided[self.k].split()
             if not {*names} <= {*self.known}:
@@ -102,7 +104,7 @@ class Process(Role):
 
     @upon(Appoint)
     def follow(self, who: Pid) -> None:
-        """You are the Omega of all rounds at once."""
+        """Set the leader that Omega outputs in every consensus instance."""
         self.leader = who
         if self.k in self.rounds:
             self.appoint(self.k)
@@ -123,7 +125,7 @@ class Process(Role):
 
 
 def has_omega(consensus: Role) -> bool:
-    """Does it have to be told who leads?"""
+    """Return whether the consensus protocol needs an appointed leader."""
     return any(Appoint in part.handlers for _, part in stack(consensus))
 
 
@@ -133,8 +135,9 @@ def setup(
     consensus: Layers = Layers("consensus/paxos"),
     spread: Layers = Layers("broadcast/reliable_broadcast"),
 ) -> Nodes:
-    """Processes p1.. pn.  `relay_first` is an option of the reliable broadcast: without it, a
-    process may propose a message and crash, and nobody else has it."""
+    """Processes p1.. pn. `relay_first` is an option of the reliable broadcast: without it, a
+    process may propose a message and crash before any other process has it.
+    """
     return [Process(pid, consensus[pid], spread[pid]) for pid in spread]
 
 
@@ -149,7 +152,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If somebody has to be told who leads, it is p1."""
+    """Two processes broadcast; p1 is the leader if the consensus protocol needs one."""
     led = [node.pid for node in nodes if isinstance(node, Process) and has_omega(node.consensus)]
     asks = [("p1", Broadcast("a")), (nodes[:2][-1].pid, Broadcast("b"))]
     return [*((pid, Appoint("p1")) for pid in led), *asks]

@@ -1,4 +1,4 @@
-"""Total order from consensus gone wrong."""
+"""Known bugs of total order broadcast from consensus."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.broadcast import Delivered
@@ -9,7 +9,7 @@ from protocols.broadcast.to_broadcast import Process
 
 @breaks("uniform_total_order", search="--set n=2 --timers 0")
 class OutOfTurn(Process):
-    """A process delivers a decision when it hears of it, though an earlier one may be missing."""
+    """A process delivers a batch as soon as it is decided, even if an earlier batch is missing."""
 
     @upon(Decided, of="rounds")
     def decide(self, k: int, value: Value) -> None:
@@ -19,7 +19,7 @@ class OutOfTurn(Process):
 
 @breaks("uniform_total_order", search="--set n=2 --timers 0")
 class SkipsUnknown(Process):
-    """A process delivers those messages of a round that it has, and leaves out the others."""
+    """A process delivers the messages of a batch that it has received, and skips the others."""
 
     @upon(Delivered, of="spread")
     def hear(self, m: Item, sender: Pid) -> None:

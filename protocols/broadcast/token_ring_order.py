@@ -1,24 +1,25 @@
-"""Token ring: a token goes round, and only the process that holds it numbers messages.
+"""Token ring: total order broadcast in which the token holder numbers messages.
 
-Promise  If nobody crashes, every process delivers every message, once, and all in the same order.
-         If the process that holds the token crashes, the token is gone, and the others stop until a
-         new view makes another one.  A process that crashes may have delivered messages that the
-         others never get, or in another place.  With `uniform`, no process delivers a message
-         before all have it: then even those that crash have delivered in the one order.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  Any number of
-         processes crash, and do not come back.  A new view excludes only crashed processes.  Nobody
-         lies.
-Why      There is one token, and it carries the next number, so no number is used twice.  Copies of
-         the token are harmless: it counts its hops, and a process ignores one that is not newer
-         than the last it held.
-Roles    p1, p2, .. stand in a ring.  The holder sends what it has, and passes the token on when
-         `Pass` goes off.  With `uniform` the token also tells how far each process has all
-         messages.  With `on_request` it does not go round, but to whoever asks for it (TOKREQ).
-Cost     n-1 messages for each broadcast, and n for each round of the token, even if nobody has
-         anything to say.  A message waits up to n-1 delays for the token, and with `uniform` up to
-         two rounds more.  With `on_request` 2n-1 messages and 3 delays; for the holder n-1 and 1.
+Promise  Without crashes, every process delivers every message exactly once, and all deliver in the
+         same order (atomic broadcast). If the holder crashes, the token is lost, and the others
+         block until a new view regenerates it. A process that crashes may have delivered messages
+         that the others never deliver, or deliver at another position. With `uniform`, no process
+         delivers a message before all have it, so the order also holds for processes that crash.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. Any number
+         of processes may crash, without recovery. A new view excludes only crashed processes. No
+         Byzantine faults.
+Why      There is one token, and it carries the next sequence number, so no number is used twice.
+         Duplicates of the token are harmless: it carries a hop count, and a process ignores a token
+         that is not newer than the last one it held.
+Roles    p1, p2, .. form a ring. The holder sends its pending messages, and passes the token on when
+         `Pass` fires. With `uniform`, the token also records up to which number each process has
+         all messages. With `on_request`, it does not circulate, but goes to a process that requests
+         it (TOKREQ).
+Cost     n-1 messages per broadcast, and n per rotation of the token, even when the ring is idle. A
+         message waits up to n-1 delays for the token, and with `uniform` up to two more rotations.
+         With `on_request` 2n-1 messages and 3 delays; for the holder n-1 and 1.
 Source   Amir et al., "The Totem Single-Ring Ordering and Membership Protocol" (1995), without its
-         answers to lost messages.
+         recovery from message loss.
 """
 
 from typing import Annotated
@@ -42,11 +43,11 @@ class Pass(Timer):                     pass
 
 
 class Process(Member):
-    """Numbers its own messages while it holds the token."""
+    """A process that numbers its own messages while it holds the token."""
 
-    hop: Hop = 0  # of the last token that it held
-    number: int = 0  # for the next message; 0 without the token
-    have: Map[Pid, int] = Map()  # up to which number each process had all messages
+    hop: Hop = 0  # hop count of the last token that it held
+    number: int = 0  # the next sequence number; 0 without the token
+    have: Map[Pid, int] = Map()  # up to which number each process has all messages
 
     def start(self) -> None:
         self.go_on()
@@ -55,14 +56,14 @@ class Process(Member):
         self.hop, self.number, self.have = 0, 0, Map()
 
     def go_on(self) -> None:
-        """A view goes on with a new token at its first process."""
+        """Start the view with a new token at its first member."""
         if self.members[0] == self.pid:
             self.hold(1, len(self.log) + 1)
         super().go_on()
 
     @upon(Token)
     def take(self, src: Pid, view: int, hop: Hop, number: int, have: Map[Pid, int]) -> None:
-        """Take the token, unless it is old."""
+        """Accept the token, unless it is stale."""
         if view == self.view and self.is_newer(hop):
             self.have = have
             self.deliver()
@@ -78,7 +79,7 @@ class Process(Member):
             self.submit(item)
 
     def submit(self, item: Item) -> None:
-        """Number the message, and send it to all; without the token it has to wait."""
+        """Number the message and send it to all. Without the token, leave it pending."""
         if self.number:
             place = (self.number, self.pid)
             self.number += 1
@@ -87,25 +88,25 @@ class Process(Member):
 
     @upon(Data)
     def obey(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """Deliver by the numbers."""
+        """Deliver messages in the order of their sequence numbers."""
         if self.is_new(view, item):
             self.settle(item, place)
 
     @upon(Pass)
     def pass_on(self) -> None:
-        """Give the token to the next process of the ring."""
+        """Pass the token to the successor in the ring."""
         if self.number:
             number, self.number = self.number, 0
             self.have |= {self.pid: self.complete()}
             self.send(Token(self.view, self.hop + 1, number, self.have), to=self.ring()[0])
 
     def ring(self) -> tuple[Pid, ...]:
-        """All members, beginning with the next one."""
+        """Return all members in ring order, starting with the successor."""
         place = self.members.index(self.pid) + 1
         return self.members[place:] + self.members[:place]
 
     def complete(self) -> int:
-        """Up to this number it has all messages."""
+        """Return the highest sequence number up to which no message is missing."""
         last, known = len(self.log), {number for number, _ in self.placed.values()}
         while last + 1 in known:
             last += 1
@@ -119,7 +120,7 @@ class Process(Member):
 
 
 class Uniform(Process):
-    """Delivers a message only when all have it, as far as the token tells."""
+    """A process that delivers a message only when the token shows that all members have it."""
 
     def is_uniform(self) -> bool:
         return True
@@ -130,17 +131,18 @@ class Uniform(Process):
 
 
 class OnRequest(Process):
-    """Keeps the token until somebody asks for it.  All remember all requests, since one may miss
-    the token on its way; the token tells which of them are done."""
+    """A process that keeps the token until another requests it. Every process records every
+    request, because a request may miss the moving token; the token shows which have been served.
+    """
 
-    wanted: Map[Pid, int] = Map()  # up to which of its messages each process wants to send
+    wanted: Map[Pid, int] = Map()  # the highest sequence number that each process has requested
 
     def begin(self) -> None:
         super().begin()
         self.wanted = Map()
 
     def submit(self, item: Item) -> None:
-        """Send it, or ask for the token."""
+        """Send the message, or request the token."""
         super().submit(item)
         if not self.number:
             self.send(Want(self.view, item.seq), to={*self.members} - {self.pid})
@@ -158,7 +160,7 @@ class OnRequest(Process):
 
     @upon(Pass)
     def pass_on(self) -> None:
-        """Give the token to the next one that waits for it."""
+        """Pass the token to the next process that is waiting for it."""
         waiting = [p for p in self.ring() if self.wanted.get(p, 0) > self.have.get(p, 0)]
         self.have |= {self.pid: self.seq}
         if self.number and waiting:
@@ -175,15 +177,13 @@ def setup(n: int = 3, uniform: bool = False, on_request: bool = False) -> Nodes:
     if n < 1:
         raise ValueError("a broadcast needs at least one process")
     if uniform and on_request:
-        raise ValueError(
-            "choose uniform or on_request: what all have, the token tells on its rounds"
-        )
+        raise ValueError("choose uniform or on_request: uniform delivery needs a circulating token")
     kind = Uniform if uniform else OnRequest if on_request else Process
     return [kind(pid, pids("p", n)) for pid in pids("p", n)]
 
 
 def model(nodes: Nodes) -> Model:
-    """What a process delivered before it crashed counts only if the broadcast is uniform."""
+    """The guarantees cover the deliveries of a crashed process only if the broadcast is uniform."""
     uniform = () if broadcast.all_uniform(nodes) else ("uniform_agreement", "uniform_total_order")
     return Model(
         links=("duplicating", "reordering"),
@@ -210,16 +210,16 @@ total_order = broadcast.total_order
 uniform_total_order = broadcast.uniform_total_order
 
 
-@always()
+@always(label="Token uniqueness")
 def one_token(system: System) -> Verdict:
-    """No two processes that are up hold the token of one view."""
+    """No two running processes hold the token in the same view."""
     views = [p.view for p in system.up(Process) if p.number]
     return len(views) == len({*views})
 
 
 @picture(sees=[tokens])
 def token(system: System) -> Network:
-    """The newest ring, and where the token is."""
+    """The ring of the latest view, and the location of the token."""
     ring = max(system.all(Process), key=lambda p: p.view).members
     holders = [p.pid for p in system.up(Process) if p.number]
     return token_ring(system, ring, holders, system.in_flight(tokens))

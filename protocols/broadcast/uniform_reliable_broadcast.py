@@ -1,14 +1,14 @@
-"""Uniform reliable broadcast: no process acts on a message before a majority has it.
+"""Uniform reliable broadcast: a message is delivered only after a majority has it.
 
-Promise  If any process delivers a message, even one that crashes right after that, all processes
-         that stay up deliver it, once.  So no process acts on something that the others never get.
-         Nothing is promised about the order.
-Model    Asynchronous.  Links delay, reorder and duplicate, but do not lose.  A minority of the
-         processes crash, and do not come back.  Nobody lies.
-Why      Each process relays a new message, and delivers it when a majority has it.  Of any majority
-         at least one process stays up, and what that one relays reaches everybody.
-Roles    p1, p2, .. are all alike.  A copy from another process shows that this one has the message;
-         a process counts itself as well.
+Promise  If any process delivers a message, even one that crashes right afterwards, every correct
+         process delivers it exactly once. So no process acts on a message that the others never
+         receive. There is no ordering guarantee.
+Model    Asynchronous. Links delay, reorder and duplicate messages, but do not lose them. A minority
+         of the processes may crash, without recovery. No Byzantine faults.
+Why      Each process relays a new message, and delivers it once a majority has it. Every majority
+         contains a correct process, whose relay reaches all processes.
+Roles    p1, p2, .. are identical. A relay from another process acknowledges that it has the
+         message; a process also counts itself.
 Cost     n(n-1) messages, as for `reliable_broadcast`, but 2 delays.
 Source   Hadzilacos and Toueg, "A Modular Approach to Fault-Tolerant Broadcasts" (1994); Guerraoui
          and Rodrigues, "Introduction to Reliable Distributed Programming" (2006).
@@ -26,22 +26,22 @@ class RB(Message): sender: Pid; seq: int; m: Payload
 
 
 class Process(Role):
-    """Relays each message, and delivers it when a majority has it."""
+    """A process that relays each message, and delivers it once a majority has it."""
 
     all: tuple[Pid, ...]
-    seq: int = 0  # numbers its own messages
-    have: Map[RB, frozenset[Pid]] = Map()  # who has relayed it
+    seq: int = 0  # sequence number of its latest own message
+    have: Map[RB, frozenset[Pid]] = Map()  # the processes known to have each message
     delivered: frozenset[RB] = frozenset()
 
     @upon(Broadcast)
     def broadcast(self, m: Payload) -> None:
-        """Treat it like a message that has just arrived."""
+        """Number the message and handle it as if it had just been received."""
         self.seq += 1
         self.hear(self.pid, self.pid, self.seq, m)
 
     @upon(RB)
     def hear(self, src: Pid, sender: Pid, seq: int, m: Payload) -> None:
-        """Deliver it when enough processes have it; relay it when it is new."""
+        """Deliver the message once a majority has it, and relay it on first receipt."""
         message = RB(sender, seq, m)
         known = self.have.get(message, frozenset())
         self.have |= {message: known | {src, self.pid}}
@@ -74,7 +74,7 @@ def setup(n: int = 3) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """A majority stays up.  Nothing is promised about the order."""
+    """A majority of the processes is correct. There is no ordering guarantee."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=(len(nodes) - 1) // 2,
@@ -100,9 +100,9 @@ relays = sent(RB)
 deliveries = outputs(Delivered)
 
 
-@always(sees=[relays, deliveries])
+@always(sees=[relays, deliveries], label="Majority before delivery")
 def majority_has_it(system: System) -> Verdict:
-    """A process delivers a message only after a majority, itself included, has got it."""
+    """A process delivers a message only after a majority, including itself, has received it."""
     for pid, (m, sender) in sorted(system.seen(deliveries), key=repr):
         having = {p for p, rb in system.seen(relays) if (rb.m, rb.sender) == (m, sender)} | {pid}
         if len(having) < majority(system.all(Process)):
@@ -112,7 +112,8 @@ def majority_has_it(system: System) -> Verdict:
 
 @showpiece(sees=[deliveries], crashes=1)
 def only_the_dead_know(system: System) -> Verdict:
-    """A process has delivered a message and crashed, and no other has delivered it yet.  All that
-    are up will."""
+    """A process has delivered a message and crashed, and no other has delivered it yet. All correct
+    processes eventually will.
+    """
     up, have = {p.pid for p in system.up(Process)}, {pid for pid, _ in system.seen(deliveries)}
     return bool(have) and not have & up

@@ -1,4 +1,4 @@
-"""Uniform reliable broadcast gone wrong."""
+"""Known bugs of uniform reliable broadcast."""
 
 from playground.protocol import breaks, majority
 from protocols.broadcast.uniform_reliable_broadcast import RB, Process
@@ -6,7 +6,7 @@ from protocols.broadcast.uniform_reliable_broadcast import RB, Process
 
 @breaks("uniform_agreement", "majority_has_it", search="--crashes 1")
 class DeliversAtOnce(Process):
-    """A process delivers a message as soon as it has it, and may crash before it has relayed it."""
+    """A process delivers a message on receipt, and may crash before relaying it."""
 
     def enough(self, message: RB) -> bool:
         return True
@@ -14,8 +14,9 @@ class DeliversAtOnce(Process):
 
 @breaks("validity", search="--crashes 1")
 class CountsOthersOnly(Process):
-    """A process waits for a majority of copies from others, and does not count itself: if one of
-    three is down, it waits for ever."""
+    """A process does not count itself toward the majority: if one of three processes is down, it
+    waits forever.
+    """
 
     def enough(self, message: RB) -> bool:
         return len(self.have[message] - {self.pid}) >= majority(self.all)

@@ -1,17 +1,19 @@
-"""A ring without names: processes that are all alike can't choose one of them, unless by lot.
+"""Anonymous ring: leader election without identifiers needs randomization (Itai-Rodeh).
 
-Promise  There is at most one leader.  Without `coins` there is never any: all do the same in each
-         round.  With coins there is one in the end, with probability 1.
-Model    Rounds.  Links go in one direction and lose nothing.  Nobody crashes or lies.  All know n,
-         and nobody knows a name; the names on the screen are for you.
-Why      Each process draws a number, and sends it round.  A number that comes home after n steps
-         has been everywhere, and carries whether another process had the same.  If none had, its
-         process leads; else those with the highest number draw again.
-Roles    p1, p2, .. stand in a ring.  Without coins everybody draws 1, again and again.
-Cost     On average about n log n messages in the first phase, and few phases; in each later one at
-         most n for each process that draws again.  Without coins n² in every phase.
-Source   Angluin, "Local and Global Properties in Networks of Processors" (1980): no deterministic
-         way; Itai and Rodeh, "Symmetry Breaking in Distributed Networks" (1990): the lots.
+Promise  There is at most one leader. Without `coins` there is never one, because all processes
+         behave identically in every round. With coins, a leader is elected with probability 1.
+Model    Synchronous rounds. Links are unidirectional and reliable. No crashes or Byzantine faults.
+         All processes know n, but none has an identifier; the names on the screen are only for you.
+Why      Each process draws a random number and sends it around the ring. A number that returns
+         after n hops has visited every process, and records whether another one drew the same
+         number. If none did, its process is the leader; otherwise the processes with the highest
+         number draw again.
+Roles    p1, p2, .. form a ring. Without coins every process draws 1 in every phase.
+Cost     On average about n log n messages in the first phase, and few phases; each later phase
+         takes at most n messages per process that draws again. Without coins, n² in every phase.
+Source   Angluin, "Local and Global Properties in Networks of Processors" (1980), for the
+         impossibility of a deterministic solution; Itai and Rodeh, "Symmetry Breaking in
+         Distributed Networks" (1990), for the randomized algorithm.
 """
 
 from typing import Annotated
@@ -24,7 +26,7 @@ from playground.protocol.election import Elected
 from playground.protocol.pictures import Arrow, Cell, Network, network, picture
 
 Phase = Annotated[int, ranked]
-Lot = tuple[Phase, int]  # what was drawn in which phase; later phases are higher
+Lot = tuple[Phase, int]  # a phase and the number drawn in it; later phases are higher
 
 
 # fmt: off
@@ -34,7 +36,7 @@ class Draw(Choice):                  number: int
 
 
 class Process(election.Candidate):
-    """Has no name, and does what all others do."""
+    """An anonymous process, which runs the same code as all others."""
 
     next: Pid
     n: int
@@ -48,7 +50,7 @@ class Process(election.Candidate):
         self.draw()
 
     def draw(self) -> None:
-        """A number for the next phase."""
+        """Draw a number for the next phase."""
         if self.coins:
             self.choose(*(Draw(number) for number in range(1, self.n + 1)))
         else:
@@ -61,15 +63,16 @@ class Process(election.Candidate):
 
     @upon(Tick)
     def tell(self) -> None:
-        """A round begins: pass on what came in the last one."""
+        """Start a round: send the claims queued in the previous one."""
         for claim in self.outbox:
             self.send(claim, to=self.next)
         self.outbox = ()
 
     @upon(Claim)
     def compare(self, src: Pid, lot: Lot, steps: int, alone: bool) -> None:
-        """Your own has come home; or let a higher one pass, swallow a lower one, and mark one that
-        is as high as yours."""
+        """Forward a higher claim, discard a lower one, and mark an equal one as a tie. A claim that
+        has made n hops is this process's own.
+        """
         if self.active and steps == self.n:
             self.come_home(alone)
         elif not self.active or lot > self.lot:
@@ -79,7 +82,7 @@ class Process(election.Candidate):
             self.outbox = (*self.outbox, Claim(lot, steps + 1, alone=False))
 
     def come_home(self, alone: bool) -> None:
-        """Lead, if nobody else had this number; else draw again."""
+        """Become the leader if no other process drew the same number; otherwise draw again."""
         if self.may_lead(alone):
             self.leader = self.pid
             self.active = False
@@ -118,7 +121,7 @@ def setup(n: int = 3, coins: bool = True) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Without coins nobody can promise a leader."""
+    """Without coins, no algorithm can guarantee that a leader is elected."""
     coins = all(node.coins for node in nodes if isinstance(node, Process))
     return Model(timing="rounds", recovery=False, gives_up=() if coins else ("chosen",))
 
@@ -132,21 +135,21 @@ claims = in_flight(Claim)
 one_leader = election.one_leader
 
 
-@eventually()
+@eventually(label="Termination")
 def chosen(system: System) -> Verdict:
-    """Somebody leads."""
+    """Some process has become the leader."""
     return any(p.leader == p.pid for p in system.up(Process))
 
 
 @measure()
 def phases(system: System) -> int | None:
-    """How often the leader had to draw."""
+    """The number of phases that the leader needed."""
     return next((p.lot[0] for p in system.all(Process) if p.leader == p.pid), None)
 
 
-@between()
+@between(label="Symmetry")
 def all_alike(before: System, after: System) -> Verdict:
-    """Without coins all processes are in the same state whenever a round begins."""
+    """Without coins, all processes are in the same state at the start of every round."""
     processes = after.all(Process)
     ticked = any(p.outbox for p in before.all(Process)) and not any(p.outbox for p in processes)
     states = {(p.leader is None, p.active, p.lot) for p in processes}
@@ -155,7 +158,7 @@ def all_alike(before: System, after: System) -> Verdict:
 
 @picture(sees=[claims])
 def round_the_ring(system: System) -> Network:
-    """What each process has drawn, and the claims that travel round the ring."""
+    """The number that each process has drawn, and the claims in flight around the ring."""
     processes = system.all(Process)
     states: dict[Pid, str | Cell] = {p.pid: f"drew {p.lot[1]}" for p in processes if p.lot[0]}
     states |= {p.pid: Cell("out", "dim") for p in processes if not p.active}

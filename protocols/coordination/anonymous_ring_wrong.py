@@ -1,4 +1,4 @@
-"""The ring without names gone wrong."""
+"""Known bugs of the anonymous ring."""
 
 from playground.protocol import breaks
 from protocols.coordination.anonymous_ring import Process
@@ -6,8 +6,9 @@ from protocols.coordination.anonymous_ring import Process
 
 @breaks("one_leader", search="--set n=2 --set coins=false")
 class SureOfItself(Process):
-    """A process leads when its number comes home, without a look whether another one had it, too:
-    so all lead, as they would if ring_lcr were given equal numbers."""
+    """A process becomes the leader when its number returns, without checking for a tie. All become
+    leaders, as they would in ring_lcr with equal identifiers.
+    """
 
     def may_lead(self, alone: bool) -> bool:
         return True
@@ -15,7 +16,7 @@ class SureOfItself(Process):
 
 @breaks("all_alike", search="--set coins=false")
 class Named(Process):
-    """The processes know their names, and p1 draws a higher number: it is unlike the others."""
+    """The processes use their names: p1 draws a higher number, which breaks the symmetry."""
 
     def draw(self) -> None:
         self.claim(2 if self.pid == "p1" else 1)

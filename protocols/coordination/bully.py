@@ -1,15 +1,16 @@
-"""The bully: whoever notices that the leader is gone asks all higher processes, and if none of them
-answers in time, it leads.
+"""Bully algorithm: leader election with timeouts, in which the highest running process wins.
 
-Promise  There is at most one leader that is up.  If somebody notices that there is none, and nobody
-         crashes from then on, all that are up follow the highest of them in the end.
-Model    Timed: a message takes at most `delay`.  Links may reorder, but lose and duplicate nothing.
-         Any number of processes crash, and do not come back.  Nobody lies.
-Why      Silence of two delays means death, if no message is slower than that.  A higher process
-         that is up answers, and takes the election over.  A COORD may have been sent just before a
-         crash, so an election is repeated unless the sender has also answered it.
-Roles    p1, p2, .. know each other; the higher number wins.
-Cost     n-1 messages if the highest begins, and about n² if the lowest does.
+Promise  At most one running process is the leader. If some process starts an election and there are
+         no further crashes, all running processes eventually follow the highest of them.
+Model    Timed: a message takes at most `delay`. Links may reorder messages, but do not lose or
+         duplicate them. Any number of processes may crash, without recovery. No Byzantine faults.
+Why      A process that notices that the leader is gone sends ELECTION to all higher processes, and
+         becomes the leader if none replies in time. With bounded delays, no reply within two delays
+         implies a crash. A higher process that is up replies and takes over the election. A COORD
+         may have been sent just before a crash, so the election is repeated unless its sender has
+         also replied.
+Roles    p1, p2, .. know each other; the highest number wins.
+Cost     n-1 messages if the highest process starts the election, and about n² if the lowest does.
 Source   Garcia-Molina, "Elections in a Distributed Computing System" (1982).
 """
 
@@ -32,18 +33,18 @@ class NoCoordinator(Timer):                   pass
 
 
 class Process(election.Candidate):
-    """Obeys whoever is higher."""
+    """A process that yields to any process with a higher number."""
 
     lower: tuple[Pid, ...]
     higher: tuple[Pid, ...]
     delay: Instant
-    calls: bool = False  # is an election of its own under way?
+    calls: bool = False  # whether its own election is in progress
     leader: Pid | None = None
-    unanswered: Map[Pid, int] = Map()  # ELECTIONs to each higher process that have had no OK
+    unanswered: Map[Pid, int] = Map()  # ELECTIONs to each higher process that await an OK
 
     @upon(Elect)
     def call(self) -> None:
-        """Ask all that are higher; if there is none, lead."""
+        """Send ELECTION to all higher processes; if there are none, become the leader."""
         self.calls = True
         if self.higher:
             self.send(Election(), to=self.higher)
@@ -55,18 +56,19 @@ class Process(election.Candidate):
 
     @upon(NoCoordinator)
     def call_again(self) -> None:
-        """No answer to an earlier election can still be in flight."""
+        """Restart the election. No reply to an earlier one can still be in flight."""
         self.unanswered = Map()
         self.call()
 
     def patience(self) -> Instant:
-        """Longer than there and back."""
+        """Return a timeout that is longer than a round trip."""
         return 2 * self.delay + 1
 
     @upon(Election)
     def take_over(self, src: Pid) -> None:
-        """Somebody who is lower wants to lead: stop it, and ask those that are higher; or say that
-        you lead."""
+        """Reply OK to a lower process. Then announce this process if it is the leader, or else
+        start its own election.
+        """
         self.send(Ok(), to=src)
         if self.leader == self.pid:
             self.send(Coordinator(), to=src)
@@ -75,7 +77,7 @@ class Process(election.Candidate):
 
     @upon(Ok)
     def give_way(self, src: Pid) -> None:
-        """Somebody who is higher is up.  If it leads, it will say so."""
+        """A higher process is up: stop the timeout and wait for a COORD."""
         self.unanswered |= {src: max(self.unanswered.get(src, 0) - 1, 0)}
         self.cancel_timer(NoAnswer())
         self.await_coordinator()
@@ -112,7 +114,7 @@ class Process(election.Candidate):
 def setup(n: int = 3, delay: Instant = Instant(1)) -> Nodes:
     """Processes p1.. pn, whose messages take at most `delay`."""
     if n < 1 or delay <= 0:
-        raise ValueError("an election needs a process, and messages take time")
+        raise ValueError("n must be at least 1, and delay must be positive")
     ring = pids("p", n)
     return [Process(pid, ring[:at], ring[at + 1 :], delay) for at, pid in enumerate(ring)]
 
@@ -131,8 +133,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 one_leader = election.one_leader.known_as("LE.S1", needs=SYNCHRONY)
 
 
-@eventually("LE.L1", lasting=False)
+@eventually("LE.L1", lasting=False, label="Termination")
 def elected(system: System) -> Verdict:
-    """All processes that are up follow the highest of them."""
+    """All running processes follow the highest running process."""
     up = system.up(Process)
     return bool(up) and all(process.leader == up[-1].pid for process in up)

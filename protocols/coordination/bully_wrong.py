@@ -1,4 +1,4 @@
-"""The bully gone wrong."""
+"""Known bugs of the bully algorithm."""
 
 from playground.protocol import Instant, breaks
 from protocols.coordination.bully import Process
@@ -6,7 +6,7 @@ from protocols.coordination.bully import Process
 
 @breaks("one_leader")
 class Impatient(Process):
-    """A process waits for one delay only: the answer of a higher one may take two."""
+    """A process times out after one delay, although a round trip may take two."""
 
     def patience(self) -> Instant:
         return self.delay

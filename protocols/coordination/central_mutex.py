@@ -1,16 +1,16 @@
-"""Central mutual exclusion: one server lets one client in after the other.
+"""Centralized mutual exclusion: a server grants the lock to one client at a time.
 
-Promise  At most one client is in the critical section.  Every client that wants to enter does so,
-         if everybody who is inside leaves.
-Model    Asynchronous.  Links may reorder, but lose and duplicate nothing.  Nobody crashes or lies:
-         if the server is down, or a client that is inside or waits, the others are locked out in
-         the end.  A client that is outside is not missed.
-Why      The server knows who is inside, and answers the next one when that one has left.
-Roles    s is the server, c1.. want to enter.
-Cost     3 messages for each visit, however many clients there are; 2 delays to enter, and 2 from
-         who leaves to who is next.
-Source   The obvious way.  Lamport's paper of 1978 dismisses it, as requests may reach the server in
-         another order than they were made.
+Promise  At most one client is in the critical section. Every client that requests it eventually
+         enters, provided that every client that enters eventually leaves.
+Model    Asynchronous. Links may reorder messages, but do not lose or duplicate them. No crashes or
+         Byzantine faults: a crash of the server, or of a client that holds or awaits the lock,
+         eventually blocks all others. The crash of an idle client does no harm.
+Why      The server records the current holder, and grants the next request only after its release.
+Roles    s is the server; c1.. are the clients.
+Cost     3 messages per entry, for any number of clients; 2 delays to enter, and 2 from one client's
+         exit to the next one's entry.
+Source   Folklore. Lamport's paper of 1978 rejects it, because requests may reach the server in a
+         different order than they were made.
 """
 
 from playground.protocol import Ask, Message, Model, Nodes, Pid, Role, System, Verdict
@@ -27,7 +27,7 @@ class Release(Message, label="REL"):   pass
 
 
 class Client(exclusion.Competitor):
-    """Asks the server."""
+    """A client that requests the lock from the server."""
 
     server: Pid
     phase: Phase = "out"
@@ -53,7 +53,7 @@ class Client(exclusion.Competitor):
 
 
 class Server(Role):
-    """Keeps the queue."""
+    """The server, which records the holder and queues the other requests."""
 
     inside: Pid | None = None
     queue: tuple[Pid, ...] = ()
@@ -70,7 +70,7 @@ class Server(Role):
             self.let_in()
 
     def let_in(self) -> None:
-        """The first of the queue, if nobody is inside."""
+        """Grant the lock to the head of the queue if it is free."""
         if self.is_free() and self.queue:
             self.inside, *queue = self.queue
             self.queue = tuple(queue)
@@ -86,7 +86,7 @@ class Server(Role):
 def setup(clients: int = 2) -> Nodes:
     """The server s, and clients c1.."""
     if clients < 1:
-        raise ValueError("somebody must want to enter")
+        raise ValueError("clients must be at least 1")
     return [*(Client(pid, "s") for pid in pids("c", clients)), Server("s")]
 
 
@@ -104,7 +104,7 @@ served = exclusion.served
 
 @showpiece(("c1", Enter()), ("c2", Enter()), crashes=1, leaves=["crash bound"])
 def locked_out(system: System) -> Verdict:
-    """Nobody is inside, one client waits, and the server that could let it in is down."""
+    """The lock is free and a client is waiting, but the server has crashed."""
     waits = any(client.phase == "waiting" for client in system.up(Client))
     inside = any(client.phase == "inside" for client in system.up(Client))
     return waits and not inside and not system.up(Server)

@@ -1,4 +1,4 @@
-"""Central mutual exclusion gone wrong."""
+"""Known bugs of centralized mutual exclusion."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.coordination.central_mutex import Release, Server
@@ -6,7 +6,7 @@ from protocols.coordination.central_mutex import Release, Server
 
 @breaks("mutual_exclusion", search="--ask 'c1 Enter' --ask 'c2 Enter'")
 class Crowded(Server):
-    """The server does not look whether somebody is inside."""
+    """The server grants the lock without checking whether it is held."""
 
     def is_free(self) -> bool:
         return True
@@ -14,7 +14,7 @@ class Crowded(Server):
 
 @breaks("served")
 class Forgetful(Server):
-    """The next one gets in only when somebody new asks."""
+    """After a release, the server does not grant the lock until a new request arrives."""
 
     @upon(Release)
     def free(self, src: Pid) -> None:

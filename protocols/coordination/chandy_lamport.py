@@ -1,24 +1,25 @@
-"""Chandy-Lamport: a picture of the whole system, taken while everything goes on.
+"""Chandy-Lamport: a consistent global snapshot of a running system.
 
-Nobody can look at all nodes at the same moment.  Accounts that are read one after the other may
-show money twice, or not at all, as it moves in the meantime.
+No observer can read all nodes at the same instant. Accounts that are read one after another may
+count money twice, or miss it, because it moves in the meantime.
 
-Promise  The recorded states and channels belong together: the system could have been in exactly
-         this state at one moment between the beginning and the end of the snapshot.  So no money is
-         missing in it, and none is there twice.
-Model    Asynchronous.  Links lose nothing and keep their order.  Nobody crashes, nobody lies.
-How      Whoever begins records its own state, and sends a marker on every channel.  So does
-         everybody who gets a marker for the first time.  What arrives on a channel after a node has
-         recorded its state, and before the marker on that channel, was on its way: it is the state
-         of the channel.
-Why      The marker divides each channel: what was sent before the sender's record comes before it,
-         as links keep their order.  So nothing counts as received that does not count as sent.
-Use      Whatever stays true once it is true can be seen in it: a deadlock, the end of a
-         computation, garbage.  Each node may begin a snapshot of its own; they do not disturb each
-         other.
-Links    With carried=true the messages travel by a reliable transport, so that the same protocol
-         works over links that lose, duplicate and reorder.
-Limits   A snapshot is named after its initiator, so each node can start only one.  A second
+Promise  The recorded node and channel states form a consistent cut: the system could have been in
+         exactly this state at some moment between the start and the end of the snapshot. No money
+         is missing from it, and none is counted twice.
+Model    Asynchronous. Links are reliable and FIFO. No crashes or Byzantine faults.
+How      The initiator records its own state and sends a marker on every outgoing channel. Every
+         other node does the same when it receives its first marker. The messages that arrive on a
+         channel after a node has recorded its state, and before that channel's marker, were in
+         flight: they are the state of the channel.
+Why      Links are FIFO, so the marker separates the messages sent before the sender recorded its
+         state from those sent afterwards. Every message recorded as received is therefore also
+         recorded as sent.
+Use      A snapshot detects stable properties, which stay true once they are true: deadlock,
+         termination, garbage. Each node may initiate its own snapshot; concurrent snapshots do not
+         interfere.
+Links    With carried=true the messages travel over a reliable transport, so that the same protocol
+         works on links that lose, duplicate and reorder messages.
+Limits   A snapshot is named after its initiator, so each node can start only one. A second
          `Snapshot` at the same node is ignored; start the next one at another node.
 Cost     n(n-1) markers, one for each channel; 2 delays.
 Source   Chandy and Lamport, "Distributed Snapshots: Determining Global States of Distributed
@@ -42,7 +43,7 @@ Sums = Map[Pid, int]
 
 
 class Recording(Record):
-    """What a node has recorded so far; `open` are the channels whose marker is still to come."""
+    """A node's part of a snapshot; `open` holds the channels whose marker has not arrived."""
 
     balance: int
     paid: Sums
@@ -56,18 +57,18 @@ class Recording(Record):
 class Pay(Input):                        to: Pid; amount: int
 class Snapshot(Input):                   pass
 class Transfer(Message):                 amount: int
-class Marker(Message, label="MARKER"):   snapshot: Pid  # who has begun it
+class Marker(Message, label="MARKER"):   snapshot: Pid  # the initiator
 @answers(Snapshot, text="recorded")
 class Recorded(Decision):                snapshot: Pid; state: Recording
 # fmt: on
 
 
 class Account(Role):
-    """Pays money to others, and takes part in snapshots."""
+    """An account that transfers money to others and takes part in snapshots."""
 
     others: tuple[Pid, ...]
     balance: int = from_setup()
-    paid: Sums = Map()  # to each other account, so far
+    paid: Sums = Map()  # the total sent to each other account
     got: Sums = Map()
     recordings: Map[Pid, Recording] = Map()
 
@@ -85,14 +86,16 @@ class Account(Role):
 
     @upon(Marker)
     def mark(self, src: Pid, snapshot: Pid) -> None:
-        """All that was on its way from this node has arrived."""
+        """Record the local state on the first marker, and stop recording the sender's channel
+        (marker-receiving rule).
+        """
         if snapshot not in self.recordings:
             self.record(snapshot)
         self.close(snapshot, frozenset({src}))
 
     @upon(Transfer)
     def receive(self, src: Pid, amount: int) -> None:
-        """It belongs to the channel in each snapshot whose marker is still behind it."""
+        """Credit the amount, and add it to the channel state of each snapshot still recording it."""
         self.balance += amount
         self.got |= {src: self.got.get(src, 0) + amount}
         for snapshot, state in self.recordings.items():
@@ -101,7 +104,7 @@ class Account(Role):
                 self.keep(snapshot, state.open, channels)
 
     def record(self, snapshot: Pid) -> None:
-        """Your own state now, and a marker behind all that you have sent."""
+        """Record the local state, and send a marker on every channel (marker-sending rule)."""
         state = Recording(self.balance, self.paid, self.got, frozenset(self.others))
         self.recordings |= {snapshot: state}
         self.send(Marker(snapshot), to=self.others)
@@ -130,7 +133,7 @@ class Account(Role):
 
 
 class Carried(Role):
-    """An account whose messages travel by a transport."""
+    """An account whose messages travel over a reliable transport."""
 
     net: Role = layer()
     account: Role = layer(over="net")
@@ -157,9 +160,9 @@ def setup(
     carried: bool = False,
     net: Layers = Layers("substrate/reliable_transport"),
 ) -> Nodes:
-    """Accounts p1.. pn, with so much money in each."""
+    """Accounts p1.. pn, each with an initial balance of `money`."""
     if n < 2 or money < 0:
-        raise ValueError("it takes two accounts, and no debts")
+        raise ValueError("n must be at least 2, and money must not be negative")
     names = pids("p", n)
     accounts = [Account(pid, tuple(p for p in names if p != pid), money) for pid in names]
     return [Carried(a.pid, net[a.pid], a) for a in accounts] if carried else accounts
@@ -172,7 +175,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Money is on its way when the snapshot begins."""
+    """Transfers are in flight when the snapshot starts."""
     return [("p1", Pay("p2", 10)), ("p2", Pay("p1", 5)), ("p1", Snapshot())]
 
 
@@ -183,7 +186,7 @@ begun = inputs(Snapshot)
 
 
 def complete(system: System) -> dict[Pid, dict[Pid, Recording]]:
-    """The snapshots to which all have contributed."""
+    """Return the snapshots that every node has finished recording."""
     found: dict[Pid, dict[Pid, Recording]] = {}
     for pid, (snapshot, state) in system.seen(recorded):
         found.setdefault(snapshot, {})[pid] = state
@@ -191,35 +194,37 @@ def complete(system: System) -> dict[Pid, dict[Pid, Recording]]:
     return {s: states for s, states in sorted(found.items()) if len(states) == everybody}
 
 
-@always("CL.S1", sees=[recorded], needs=UNDISTURBED)
+@always("CL.S1", sees=[recorded], needs=UNDISTURBED, label="Consistent cut")
 def consistent(system: System) -> Verdict:
-    """What is received in a snapshot is sent in it; and what is between, is in the channel."""
+    """In a snapshot, the money sent on each channel equals the money received plus the money
+    recorded in the channel.
+    """
     for snapshot, states in complete(system).items():
         for dst, state in sorted(states.items()):
             for src, other in sorted(states.items()):
                 sent, got = other.paid.get(dst, 0), state.got.get(src, 0)
                 if src != dst and sent != got + state.channels.get(src, 0):
                     there = state.channels.get(src, 0)
-                    said = f"{src} has sent {sent} to {dst}, which has got {got}, and {there}"
-                    return Clash(f"in the snapshot of {snapshot} {said} is on its way")
+                    said = f"{src} has sent {sent} to {dst}, which has received {got}, and {there}"
+                    return Clash(f"in the snapshot of {snapshot} {said} is in the channel")
     return True
 
 
-@always("CL.S2", sees=[recorded], needs=UNDISTURBED)
+@always("CL.S2", sees=[recorded], needs=UNDISTURBED, label="Conservation of money")
 def conserved(system: System) -> Verdict:
-    """There is as much money in a snapshot as in all accounts at the beginning."""
+    """The total in a snapshot equals the initial total of all accounts."""
     accounts = system.all(Account)
     total = sum(a.balance + sum(a.paid.values()) - sum(a.got.values()) for a in accounts)
     for snapshot, states in complete(system).items():
         found = sum(s.balance + sum(s.channels.values()) for s in states.values())
         if found != total:
-            return Clash(f"the snapshot of {snapshot} shows {found}, and there is {total}")
+            return Clash(f"the snapshot of {snapshot} shows {found}, but the total is {total}")
     return True
 
 
-@eventually(sees=[recorded, begun], lasting=False)
+@eventually(sees=[recorded, begun], lasting=False, label="Termination")
 def finished(system: System) -> Verdict:
-    """Every snapshot that was begun is complete."""
+    """Every snapshot that was started is complete."""
     started = {pid for pid, _ in system.seen(begun)}
     return bool(started) and started <= complete(system).keys()
 
@@ -257,13 +262,15 @@ def the_cut(system: System) -> Timeline:
 def transfers(
     system: System, src: Pid, dst: Pid, snapshot: Pid, cut: dict[Pid, int]
 ) -> Iterator[Bar]:
-    """One that crosses the cut forwards is in the channel; none may cross it backwards."""
+    """Yield a bar per transfer. One that crosses the cut forwards is in the channel; none may cross
+    it backwards.
+    """
     [state] = [a.recordings.get(snapshot) for a in system.all(Account) if a.pid == dst]
     paid = 0
     for start, end, amount in payments(system, src, dst):
         paid += amount
         sent, received = start < cut.get(src, inf), (end or inf) < cut.get(dst, inf)
-        if state and end == cut.get(dst):  # a transport hands over transfers and markers at once
+        if state and end == cut.get(dst):  # a transport may deliver transfers and markers at once
             received = paid <= state.got.get(src, 0)
         if sent and not received and dst in cut:
             yield Bar(start, end, f"{amount} crosses the cut", "warn")
@@ -274,7 +281,9 @@ def transfers(
 
 
 def payments(system: System, src: Pid, dst: Pid) -> Iterator[tuple[int, int | None, int]]:
-    """When each amount left and arrived.  It may be overtaken, or arrive together with others."""
+    """Yield each transfer's send time, arrival time and amount. Transfers may be reordered, or
+    arrive together.
+    """
     told = system.told(ledgers)
     came = rises([(at, got.get(src, 0)) for at, _, (_, got, _) in periods(told, dst)])
     went = rises([(at, paid.get(dst, 0)) for at, _, (paid, _, _) in periods(told, src)])
@@ -289,7 +298,7 @@ def payments(system: System, src: Pid, dst: Pid) -> Iterator[tuple[int, int | No
 
 
 def rises(sums: list[tuple[int, int]]) -> dict[int, int]:
-    """Where a sum has grown, and by how much."""
+    """Return the times at which a running total increased, with the increases."""
     return {at: new - old for (_, old), (at, new) in pairwise([(0, 0), *sums]) if new > old}
 
 

@@ -1,4 +1,4 @@
-"""Chandy-Lamport gone wrong."""
+"""Known bugs of Chandy-Lamport."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.coordination.chandy_lamport import Account, Marker, Transfer
@@ -6,7 +6,7 @@ from protocols.coordination.chandy_lamport import Account, Marker, Transfer
 
 @breaks("CL.S1", "CL.S2")
 class NoMarkers(Account):
-    """Everybody is asked for its balance, and nobody looks at what is on its way."""
+    """Nodes record their balances, but not the messages in flight."""
 
     @upon(Transfer)
     def receive(self, src: Pid, amount: int) -> None:
@@ -16,7 +16,7 @@ class NoMarkers(Account):
 
 @breaks("CL.S1", "CL.S2")
 class OneMarker(Account):
-    """The first marker ends the recording of all channels.  But it speaks only for its own."""
+    """The first marker ends the recording of all channels, although it applies only to its own."""
 
     @upon(Marker)
     def mark(self, src: Pid, snapshot: Pid) -> None:

@@ -1,16 +1,17 @@
-"""Lamport's mutual exclusion: everybody keeps the same queue, and the first in it may enter.
+"""Lamport's mutual exclusion: a replicated request queue ordered by logical timestamps.
 
-Promise  At most one process is in the critical section, and they enter in the order of their
-         requests: who could know of another's request enters after it.  Everybody who wants to
-         enter does so, if everybody who is inside leaves.
-Model    Asynchronous.  Links are FIFO, and lose and duplicate nothing.  Nobody crashes or lies: one
-         process that is down stops all that ask from then on.
-Why      A process enters when its request is the oldest that it knows of, and when it has heard
-         something newer from everybody else.  As links keep the order, no older request can be
-         under way then.
-Roles    p1, p2, .. are all alike.  The time of a request is a logical clock; of two requests with
-         the same time the one of the lower process comes first.
-Cost     3(n-1) messages for each visit; 2 delays to enter, and 1 from who leaves to who is next.
+Promise  At most one process is in the critical section, and requests are granted in timestamp
+         order, which respects happens-before. Every process that requests entry eventually enters,
+         provided that every process that enters eventually leaves.
+Model    Asynchronous. Links are FIFO, and do not lose or duplicate messages. No crashes or
+         Byzantine faults: one crashed process blocks all later requests.
+Why      A process enters when its request is the oldest in its queue, and it has received a message
+         with a later timestamp from every other process. Because links are FIFO, no older request
+         can then be in flight.
+Roles    p1, p2, .. are identical. Requests carry Lamport timestamps; in a tie, the lower process
+         comes first.
+Cost     3(n-1) messages per entry; 2 delays to enter, and 1 from one process's exit to the next
+         one's entry.
 Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978).
 """
 
@@ -34,17 +35,17 @@ class Release(Message, label="REL"): time: Time
 
 
 class Process(exclusion.Competitor):
-    """Enters now and then, and keeps the queue."""
+    """A process that competes for the critical section and keeps a copy of the request queue."""
 
     others: tuple[Pid, ...]
     phase: Phase = "out"
     clock: Time = 0
-    requests: Map[Pid, Time] = Map()  # the queue, the own request included
-    heard: Map[Pid, Time] = Map()  # the latest time that it had from each
+    requests: Map[Pid, Time] = Map()  # the queue, including its own request
+    heard: Map[Pid, Time] = Map()  # the latest timestamp received from each process
 
     @upon(Enter)
     def want(self) -> None:
-        """Tell everybody that you want to enter."""
+        """Queue a timestamped request and send it to all other processes (rule 1)."""
         if self.phase != "out":
             return
         self.phase = "waiting"
@@ -55,14 +56,14 @@ class Process(exclusion.Competitor):
 
     @upon(Request)
     def queue(self, src: Pid, time: Time) -> None:
-        """Put it into the queue, and say so: the answer is newer than the request."""
+        """Queue the request and acknowledge it with a later timestamp (rule 2)."""
         self.requests |= {src: time}
         self.hear(src, time)
         self.send(Ack(self.clock), to=src)
 
     @upon(Ack)
     def hear(self, src: Pid, time: Time) -> None:
-        """Whatever somebody says tells how late it is there."""
+        """Advance the Lamport clock past the message's timestamp, and enter if rule 5 allows it."""
         self.clock = max(self.clock, time) + 1
         self.heard |= {src: max(time, self.heard.get(src, 0))}
         self.enter_if_first()
@@ -81,7 +82,7 @@ class Process(exclusion.Competitor):
 
     @upon(Leave)
     def leave(self) -> None:
-        """Take your request out of all queues."""
+        """Remove the request from the queue and send a release to all other processes (rule 3)."""
         if self.phase == "inside":
             self.phase = "out"
             self.clock += 1
@@ -107,7 +108,7 @@ class Process(exclusion.Competitor):
 def setup(n: int = 2) -> Nodes:
     """Processes p1.. pn."""
     if n < 1:
-        raise ValueError("somebody must want to enter")
+        raise ValueError("n must be at least 1")
     ring = pids("p", n)
     return [Process(pid, tuple(other for other in ring if other != pid)) for pid in ring]
 
@@ -124,9 +125,9 @@ mutual_exclusion = exclusion.mutual_exclusion.known_as("ME.S1", needs=TRUST | {"
 served = exclusion.served
 
 
-@always("ME.S2", needs=TRUST | {"fifo"})
+@always("ME.S2", needs=TRUST | {"fifo"}, label="Timestamp order")
 def in_order(system: System) -> Verdict:
-    """Whoever is inside has the oldest request of all that are known anywhere."""
+    """The process in the critical section has the oldest of all outstanding requests."""
     processes = system.up(Process)
     for p in processes:
         if p.phase in ("inside", "waiting") and p.pid not in p.requests:
@@ -138,6 +139,6 @@ def in_order(system: System) -> Verdict:
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def tie(system: System) -> Verdict:
-    """Two requests with the same time: everybody knows of both, and the lower process is inside."""
+    """Two requests have the same timestamp: both are in every queue, and the lower process enters."""
     one, two, *_ = system.up(Process)
     return one.phase == "inside" and one.requests == two.requests == Map({"p1": 1, "p2": 1})

@@ -1,16 +1,17 @@
-"""Leader by consensus: whoever can agree on a value can elect a leader, for a name is a value.
+"""Leader election by consensus: the processes decide on the leader's name.
 
-Promise  Nobody ever follows two leaders, and no two processes follow different ones, however late
-         messages are and whoever crashes.  If consensus decides, somebody is elected.
-How      Whoever notices that there is no leader proposes itself.  The name that is decided leads.
-Beside   It also works the other way round, as long as the leader stays up:
-         see *Consensus by a leader*.  As this election is a consensus, FLP holds for it: if
-         messages may take any time and one process may crash, no deterministic protocol is certain
-         to end it.
-Once     A leader is elected for good.  If it crashes, nobody leads; to elect another one, one has
-         to be sure that it does not come back, which takes a term for each leader, as in Raft.
-Model    That of the consensus below, which is Paxos unless you put another one there.
-Cost     That of the consensus.
+Promise  No process ever follows two leaders, and no two processes follow different ones, despite
+         any delays and crashes. If consensus terminates, a leader is elected.
+How      A process that notices that there is no leader proposes itself. The decided name is the
+         leader.
+Beside   The reverse reduction also works, as long as the leader stays up: see *Consensus by a
+         leader*. Because this election solves consensus, FLP applies to it: with unbounded delays
+         and one possible crash, no deterministic protocol is guaranteed to terminate.
+Once     The election is permanent. If the leader crashes, there is none. Electing another requires
+         ruling out that the old one returns as leader, which takes a term for each leader, as in
+         Raft.
+Model    That of the underlying consensus protocol, Paxos by default.
+Cost     That of the consensus protocol.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Lamport,
          "The Part-Time Parliament" (1998).
 """
@@ -22,14 +23,14 @@ from playground.protocol.election import Elect, Elected
 
 
 class Process(election.Candidate):
-    """Would lead, or follow."""
+    """A candidate that follows the leader that consensus decides."""
 
     consensus: Role = layer()
     leader: Pid | None = None
 
     @upon(Elect)
     def stand(self) -> None:
-        """Propose yourself."""
+        """Propose this process as the leader."""
         self.request("consensus", Propose(self.pid))
 
     @upon(Decided)
@@ -43,17 +44,17 @@ class Process(election.Candidate):
 
 
 def setup(n: int = 3, consensus: Layers = Layers("consensus/paxos")) -> Nodes:
-    """Processes p1.. over a consensus."""
+    """Processes p1.. over a consensus protocol."""
     return [Process(pid, consensus[pid]) for pid in consensus]
 
 
 def model(nodes: Nodes) -> Model:
-    """A minority may crash, if the consensus below tolerates that."""
+    """A minority may crash, if the underlying consensus protocol tolerates that."""
     return Model(links=("lossy", "duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Two of them notice at the same time that there is no leader."""
+    """Two processes start an election concurrently."""
     return [(node.pid, Elect()) for node in nodes[:2]]
 
 

@@ -1,4 +1,4 @@
-"""Leader by consensus gone wrong."""
+"""Known bugs of leader election by consensus."""
 
 from playground.protocol import breaks, upon
 from playground.protocol.election import Elect
@@ -7,7 +7,9 @@ from protocols.coordination.leader_by_consensus import Process
 
 @breaks("LE.S1", search="--timers 0")
 class Usurper(Process):
-    """It leads as soon as it stands.  Others may stand as well."""
+    """A candidate acts as the leader before consensus decides, although others may be candidates
+    too.
+    """
 
     @upon(Elect)
     def stand(self) -> None:

@@ -1,22 +1,23 @@
-"""Lock service: a lock that survives its servers, and its holders, as in Chubby.
+"""Lock service: a fault-tolerant distributed lock with sessions and leases, as in Chubby.
 
-Promise  At most one client holds the lock at any time, whoever crashes and whatever happens to the
-         messages.  If its holder is silent for a whole term, the lock is free again.
-Model    That of the log below, and clocks.  They need not agree on the time, but run at a rate of
-         1, give or take `rho`.  Fewer than half of the servers are down, and any number of clients.
-How      A client has a session, and keeps it alive: each KEEPALIVE also says whether it wants the
-         lock.  All of them go through a replicated log, so that every server knows who holds the
-         lock, and when it has last heard of whom.  Any server may propose to close a session that
-         has been silent for a term.  The log decides: if another KEEPALIVE comes before that, the
-         session goes on.  What is closed stays closed; the client opens a new session.
-Why      The client counts its term from when it *sent* the KEEPALIVE, and a server from when the
-         log told it, which is later.  So the client knows that its time is over before the lock can
-         go to another one.  No server is special: when the leader of the log dies, sessions just go
-         on.
-Token    Each grant has a higher number.  A holder may sleep between a look at its clock and what it
-         does then, so it has to show the token to whatever the lock protects: see `leases/fencing`.
-Roles    p1, p2, .. are servers over `order`, any replicated log; c1, c2, .. want the lock.
-Cost     2 messages and 2 delays more than the log, for each KEEPALIVE.  Chubby's leader answers
+Promise  Mutual exclusion: at most one client holds the lock at any time, despite crashes and
+         message faults. If the holder sends nothing for a whole lease term, the lock is released.
+Model    That of the underlying log, plus clocks. They need not be synchronized, but their rate is
+         within `rho` of 1. Fewer than half of the servers are down, and any number of clients.
+How      A client has a session, which it renews with KEEPALIVEs; each also states whether it wants
+         the lock. All KEEPALIVEs go through a replicated log, so every server knows the holder and
+         the last renewal of each session. Any server may propose to close a session that has not
+         been renewed for a term. The log decides: if another KEEPALIVE is ordered first, the
+         session continues. A closed session stays closed; the client opens a new one.
+Why      The client measures its term from when it *sent* the KEEPALIVE, and a server from when it
+         applied the log entry, which is later. The client's lease therefore expires before the lock
+         can be granted to another. No server is special: sessions survive a crash of the log's
+         leader.
+Token    Each grant has a higher number, the fencing token. A holder may pause between checking its
+         clock and acting, so it must present the token to the protected resource: see
+         `leases/fencing`.
+Roles    p1, p2, .. are servers over `order`, any replicated log; c1, c2, .. compete for the lock.
+Cost     Each KEEPALIVE takes 2 messages and 2 delays more than a log entry. Chubby's master answers
          them without the log, and needs a lease of its own for that.
 Source   Burrows, "The Chubby Lock Service for Loosely-Coupled Distributed Systems" (2006); Gray and
          Cheriton, "Leases" (1989); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
@@ -38,9 +39,9 @@ from playground.protocol.pictures import Cell, Table, of_nodes, on_the_clock, ow
 from playground.protocol.replies import no_reply
 from playground.protocol.roles import stack
 
-Session = tuple[Pid, Annotated[int, ranked]]  # a client, and which of its sessions
-Number = Annotated[int, ranked]  # of a KEEPALIVE in its session
-Token = Annotated[int, ranked]  # of a grant; 0 is none
+Session = tuple[Pid, Annotated[int, ranked]]  # a client and its session number
+Number = Annotated[int, ranked]  # sequence number of a KEEPALIVE within its session
+Token = Annotated[int, ranked]  # fencing token of a grant; 0 means none
 
 
 # fmt: off
@@ -60,7 +61,7 @@ class Lost(Output):                          token: Token
 
 
 class Client(Role):
-    """Keeps its session alive as long as it wants the lock."""
+    """A client that renews its session as long as it wants the lock."""
 
     servers: tuple[Pid, ...]
     term: Instant
@@ -68,14 +69,14 @@ class Client(Role):
     patience: Instant
     session: Annotated[int, ranked] = stable(1)
     number: Number = 0
-    at: int = 0  # which server it asks
+    at: int = 0  # index of the server that it uses
     wanted: bool = False
     t0: Moment | None = None  # when it sent the last KEEPALIVE
     token: Token = 0
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """The old session is silent from now on."""
+        """Start a new session; the old one will expire."""
         self.session += 1
 
     @upon(Lock)
@@ -85,7 +86,7 @@ class Client(Role):
 
     @upon(Unlock)
     def unlock(self) -> None:
-        """First stop being the holder, and only then say so."""
+        """Give up the lock locally first, and only then notify the service."""
         self.wanted = False
         self.lose()
         self.keep_alive()
@@ -99,13 +100,13 @@ class Client(Role):
 
     @upon(Again)
     def ask_again(self) -> None:
-        """There was no answer, or it is time for the next one.  Another server may be quicker."""
+        """Send the next KEEPALIVE, as a retry or a renewal, to the next server."""
         self.at = (self.at + 1) % len(self.servers)
         self.keep_alive()
 
     @upon(Alive)
     def hear(self, src: Pid, session: Session, number: Number, token: Token) -> None:
-        """The session goes on for a term, counted from when it was asked for."""
+        """Extend the lease by one term, measured from when the KEEPALIVE was sent."""
         if (session, number) != ((self.pid, self.session), self.number) or self.t0 is None:
             return
         expiry = self.t0 + self.term * (1 - self.rho) / (1 + self.rho)
@@ -123,7 +124,7 @@ class Client(Role):
 
     @upon(Closed)
     def begin_anew(self, src: Pid, session: Session) -> None:
-        """The servers have given you up."""
+        """The servers have closed the session: give up the lock and open a new session."""
         if session == (self.pid, self.session):
             self.session += 1
             self.number = 0
@@ -132,7 +133,7 @@ class Client(Role):
 
     @upon(Over)
     def lose(self) -> None:
-        """This timer is only a reminder: the clock has said so already."""
+        """Give up the lock. The lease ends by the clock; this timer only reports it."""
         if self.token:
             self.output(Lost(self.token))
         self.token, self.expiry = 0, None
@@ -148,15 +149,15 @@ class Client(Role):
 
 
 class Server(Role):
-    """Carries out what the log says; so all servers know the same."""
+    """A replica of the lock's state machine, which applies the commands in the log."""
 
     term: Instant
     order: Role = layer()
-    open: Map[Session, Number] = Map()  # with the last KEEPALIVE of each
+    open: Map[Session, Number] = Map()  # the last KEEPALIVE of each session
     closed: frozenset[Session] = frozenset()
     holder: Session | None = None
-    token: Token = 0  # of the last grant
-    waiting: frozenset[KeepAlive] = frozenset()  # to be answered by this server
+    token: Token = 0  # token of the latest grant
+    waiting: frozenset[KeepAlive] = frozenset()  # requests that this server must answer
 
     @upon(KeepAlive)
     def submit(self, src: Pid, session: Session, number: Number, wants: bool) -> None:
@@ -165,7 +166,7 @@ class Server(Role):
 
     @upon(Silent)
     def give_up(self, session: Session) -> None:
-        """Nothing was heard of it for a term, as far as you know.  Let the log decide."""
+        """Propose to close a session that has not been renewed for a term. The log decides."""
         if session in self.open:
             self.request("order", Submit(Close(session, self.open[session])))
             self.set_timer(Silent(session), after=self.term)
@@ -185,7 +186,7 @@ class Server(Role):
                 self.waiting -= {command}
 
     def extend(self, session: Session, number: Number, wants: bool) -> None:
-        """The term begins again; and the lock goes to whoever asks first when it is free."""
+        """Renew the session, and grant the lock if it is free and the client wants it."""
         self.open |= {session: number}
         self.set_timer(Silent(session), after=self.term)
         if not wants:
@@ -239,10 +240,9 @@ def setup(
     patience: Instant = Instant(8),
     order: Layers = Layers("replication/multi_paxos"),
 ) -> Nodes:
-    """Clients c1.., and servers over a log that they share.  A client sends a KEEPALIVE every
-    `patience`."""
+    """Clients c1.., and servers over a replicated log. A client sends a KEEPALIVE every `patience`."""
     if clients < 1 or not 0 < patience < term or not 0 <= rho < 1:
-        raise ValueError("a lock needs a client, which is heard of more than once in a term")
+        raise ValueError("need clients >= 1, 0 < patience < term and 0 <= rho < 1")
     if not all(Submit in log.handlers for log in order.values()):
         raise ValueError(f"{order.protocol} is not a log")
     c = [Client(pid, tuple(order), term, rho, patience) for pid in pids("c", clients)]
@@ -250,7 +250,7 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Clocks drift no more than the clients allow for."""
+    """Clock drift stays within the bound that the clients allow for."""
     rho = next(node.rho for node in nodes if isinstance(node, Client))
     servers = [node for node in nodes if isinstance(node, Server)]
     return Model(
@@ -263,7 +263,9 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """If the log has to be told who leads, it is the first server."""
+    """Every client requests the lock; the first server is the leader if the log needs one
+    appointed.
+    """
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     clients = [node.pid for node in nodes if isinstance(node, Client)]
     return [*((pid, Appoint(told[0])) for pid in told), *((pid, Lock()) for pid in clients)]
@@ -272,16 +274,16 @@ def workload(nodes: Nodes) -> list[Ask]:
 grants = outputs(Locked)
 
 
-@always("LK.S1", needs=TRUST | {"drift"})
+@always("LK.S1", needs=TRUST | {"drift"}, label="Mutual exclusion")
 def one_holder(system: System) -> Verdict:
     """At any moment, at most one client believes that it holds the lock."""
     now = holders(system)
     return len(now) <= 1 or Clash(f"{' and '.join(now)} hold the lock")
 
 
-@always("LK.S2", sees=[grants], needs=TRUST)
+@always("LK.S2", sees=[grants], needs=TRUST, label="Token uniqueness")
 def own_token(system: System) -> Verdict:
-    """No two clients ever have the same token."""
+    """No two clients are ever granted the same fencing token."""
     owner: dict[Token, Pid] = {}
     for pid, (token,) in sorted(system.seen(grants), key=repr):
         if owner.setdefault(token, pid) != pid:
@@ -289,29 +291,29 @@ def own_token(system: System) -> Verdict:
     return True
 
 
-@eventually("LK.L1", lasting=False)
+@eventually("LK.L1", lasting=False, label="Progress")
 def served(system: System) -> Verdict:
-    """As long as somebody wants the lock, somebody who is up holds it."""
+    """If a running client wants the lock, some running client holds it."""
     return bool(holders(system)) or not any(client.wanted for client in system.up(Client))
 
 
 @picture()
 def views(system: System) -> Table:
-    """Who holds the lock, as each node sees it."""
+    """The lock holder according to each node."""
     now = holders(system)
     rows: list[tuple[Pid, object]] = []
     for client in system.all(Client):
         held = f"itself until {on_the_clock(client.expiry or Instant(0))}, token {client.token}"
         shared = Cell(f"{held} ✗", "bad") if len(now) > 1 else Cell(held, "good")
         rows.append((client.pid, shared if client.pid in now else Cell("not itself", "dim")))
-    nobody = Cell("nobody", "dim")
+    nobody = Cell("none", "dim")
     rows += [(s.pid, s.holder[0] if s.holder else nobody) for s in system.all(Server)]
     clocks = own_clocks(system, [client.pid for client in system.all(Client)])
-    return of_nodes(system, Table(("node", "who holds the lock"), rows, clocks))
+    return of_nodes(system, Table(("node", "lock holder"), rows, clocks))
 
 
 def holders(system: System) -> list[Pid]:
-    """Those that believe that they hold the lock: they look at their clock before they act."""
+    """Return the clients that believe that they hold the lock, according to their own clocks."""
     return [
         client.pid
         for client in system.up(Client)

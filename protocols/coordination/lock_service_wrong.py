@@ -1,4 +1,4 @@
-"""Lock service gone wrong."""
+"""Known bugs of the lock service."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.coordination.lock_service import Alive, Client, Number, Session, Token
@@ -6,8 +6,9 @@ from protocols.coordination.lock_service import Alive, Client, Number, Session, 
 
 @breaks("LK.S1", search="lk_late_answer --until 3")
 class FromTheAnswer(Client):
-    """The client counts its term from when the answer arrives.  But the servers have long begun to
-    count."""
+    """The client measures its term from the arrival of the reply, but the servers started measuring
+    earlier.
+    """
 
     @upon(Alive)
     def hear(self, src: Pid, session: Session, number: Number, token: Token) -> None:

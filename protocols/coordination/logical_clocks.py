@@ -1,18 +1,18 @@
-"""Logical clocks: what happened before what, without looking at a clock on the wall.
+"""Logical clocks: Lamport clocks, vector clocks and the happens-before relation.
 
-Promise  If one event happened before another one, its time is lower.  Vectors tell more: if the
-         vector of an event is lower, it happened before.  Of two events that could not know of
-         each other neither vector is lower, though one of them may well have the lower time.
-Model    Asynchronous, or with `wall` timed: then the events also have the time of a clock on the
-         wall.  Anything may happen to messages.  Any number of processes crash, and come back.
-         Nobody lies.
-Why      Each event counts the clock on, and each message carries the time at which it was sent.
-         Whoever receives it sets its clock to a later time.
-Roles    p1, p2, .. are all alike.  Something happens there when they are asked to `Act` or `Tell`,
-         and when a message comes.
-Cost     No messages of their own: a number in each message, or n of them.
+Promise  If one event happens before another, its Lamport timestamp is lower. Vector clocks also
+         give the converse: if an event's vector is lower, it happened before. Of two concurrent
+         events neither vector is lower, although one may have the lower Lamport timestamp.
+Model    Asynchronous; with `wall`, timed, and events also carry a wall-clock time. Links lose,
+         delay, reorder and duplicate messages. Any number of processes may crash and recover. No
+         Byzantine faults.
+Why      Each event increments the clock, and each message carries the timestamp of its send event.
+         The receiver advances its clock past that timestamp.
+Roles    p1, p2, .. are identical. An event occurs on `Act` (a local event), on `Tell` (a send), and
+         when a message is received.
+Cost     No extra messages: each message carries one counter, or n for a vector clock.
 Source   Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (1978); Fidge
-         (1988) and Mattern (1989) for vectors.
+         (1988) and Mattern (1989) for vector clocks.
 """
 
 from collections.abc import Iterator
@@ -31,7 +31,7 @@ Vector = Map[Pid, int]
 
 
 class Event(Record):
-    """Something that happened; `after` are the events before it, as (process, number)."""
+    """An event with its timestamps; `after` holds its causal predecessors, as (process, number)."""
 
     pid: Pid
     number: int
@@ -52,12 +52,12 @@ class Happened(Output):               event: Event
 
 
 class Process(Role):
-    """Has a clock that counts, one that counts for each process, and perhaps one on the wall."""
+    """A process with a Lamport clock, a vector clock and, optionally, a wall clock."""
 
     wall: bool
     time: Time = stable(0)
     vector: Vector = stable(Map())
-    known: frozenset[tuple[Pid, int]] = stable(frozenset())  # what happened before, to check them
+    known: frozenset[tuple[Pid, int]] = stable(frozenset())  # causal history, for the properties
 
     @upon(Act)
     def act(self) -> None:
@@ -69,7 +69,7 @@ class Process(Role):
 
     @upon(News)
     def hear(self, src: Pid, event: Event) -> None:
-        """Your clocks must not be behind those of what you hear."""
+        """Advance both logical clocks past the message's timestamps (Lamport's rule IR2)."""
         self.time = self.later(event.time)
         self.vector = self.merged(event.vector)
         self.known |= event.after | {(event.pid, event.number)}
@@ -82,7 +82,7 @@ class Process(Role):
         return self.vector | {p: max(n, self.vector.get(p, 0)) for p, n in vector.items()}
 
     def happen(self) -> Event:
-        """One more event, with its times."""
+        """Increment the clocks (Lamport's rule IR1), and output a new event with their values."""
         self.time += 1
         number = self.vector.get(self.pid, 0) + 1
         self.vector |= {self.pid: number}
@@ -107,7 +107,7 @@ def setup(n: int = 3, wall: bool = False) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Clocks on the wall promise nothing: they may be set wrong."""
+    """Wall clocks give no guarantee: they may be set incorrectly."""
     wall = any(node.wall for node in nodes if isinstance(node, Process))
     return Model(
         timing="timed" if wall else "async",
@@ -124,13 +124,13 @@ events = outputs(Happened)
 
 
 def pairs(system: System) -> Iterator[tuple[Event, Event]]:
-    """Any two events."""
+    """Return all ordered pairs of distinct events."""
     told = sorted((h.event for _, h in system.seen(events)), key=lambda e: (e.pid, e.number))
     return ((one, other) for one in told for other in told if one != other)
 
 
 def before(one: Event, other: Event) -> bool:
-    """Did it happen before the other one?"""
+    """Return whether the first event happened before the second."""
     return (one.pid, one.number) in other.after
 
 
@@ -138,37 +138,37 @@ def said(event: Event) -> str:
     return f"event {event.number} of {event.pid}"
 
 
-@always("LC.S1", sees=[events])
+@always("LC.S1", sees=[events], label="Clock Condition")
 def times_grow(system: System) -> Verdict:
-    """What happened before has a lower time."""
+    """If one event happened before another, its Lamport timestamp is lower."""
     for one, other in pairs(system):
         if before(one, other) and one.time >= other.time:
-            return Clash(f"{said(one)} was before {said(other)}, at time {one.time}")
+            return Clash(f"{said(one)} happened before {said(other)}, but has time {one.time}")
     return True
 
 
-@always("LC.S2", sees=[events])
+@always("LC.S2", sees=[events], label="Vector clock condition")
 def vectors_tell(system: System) -> Verdict:
-    """What happened before has a lower vector, and nothing else has."""
+    """An event's vector is lower than another's if and only if it happened before the other."""
     for one, other in pairs(system):
         lower = all(n <= other.vector.get(p, 0) for p, n in one.vector.items())
         if lower != before(one, other):
-            return Clash(f"the vectors of {said(one)} and {said(other)} are wrong")
+            return Clash(f"the vectors of {said(one)} and {said(other)} contradict causality")
     return True
 
 
-@always("PC.S1", sees=[events], needs=TRUST | {"drift"})
+@always("PC.S1", sees=[events], needs=TRUST | {"drift"}, label="Wall-clock causality")
 def wall_agrees(system: System) -> Verdict:
-    """By the clocks on the wall nothing happened before its cause."""
+    """No event has an earlier wall-clock time than its cause."""
     for one, other in pairs(system):
         if before(one, other) and one.wall is not None and one.wall > (other.wall or 0):
-            return Clash(f"{said(one)} was before {said(other)}, but at {one.wall} on the wall")
+            return Clash(f"{said(one)} happened before {said(other)}, but has wall time {one.wall}")
     return True
 
 
-@eventually(sees=[events])
+@eventually(sees=[events], label="Causal dependency")
 def caused(system: System) -> Verdict:
-    """Something has happened because of an event elsewhere."""
+    """Some event causally depends on an event at another process."""
     return any(
         pid != told.event.pid for _, told in system.seen(events) for pid, _ in told.event.after
     )
@@ -176,7 +176,7 @@ def caused(system: System) -> Verdict:
 
 @picture(sees=[events])
 def clocks(system: System) -> Table:
-    """Each event with its Lamport time and its vector V, in the order of (time, process)."""
+    """Each event with its Lamport timestamp and vector clock V, ordered by (time, process)."""
     wall, names = system.all(Process)[0].wall, [p.pid for p in system.all(Process)]
     rows = [
         [
@@ -192,8 +192,9 @@ def clocks(system: System) -> Table:
 
 @showpiece(("p1", Act()), ("p2", Act()), ("p2", Tell("p3")), sees=[events])
 def false_order(system: System) -> Verdict:
-    """An event has a lower time than another one, and did not happen before it: times can't tell
-    what vectors can."""
+    """An event has a lower Lamport timestamp than another without happening before it. Only vector
+    clocks detect concurrency.
+    """
     return any(
         one.time < other.time and not before(one, other) and one.pid != other.pid
         for one, other in pairs(system)

@@ -1,4 +1,4 @@
-"""Logical clocks gone wrong."""
+"""Known bugs of logical clocks."""
 
 from playground.protocol import breaks
 from protocols.coordination.logical_clocks import Process, Time, Vector
@@ -6,7 +6,7 @@ from protocols.coordination.logical_clocks import Process, Time, Vector
 
 @breaks("times_grow", search="--ask 'p1 Act' --ask 'p1 Tell to=p2'")
 class Deaf(Process):
-    """The clock only counts its own events, whatever the messages say."""
+    """The Lamport clock counts only local events, and ignores the timestamps in messages."""
 
     def later(self, time: Time) -> Time:
         return self.time
@@ -14,7 +14,7 @@ class Deaf(Process):
 
 @breaks("vectors_tell", search="--ask 'p1 Tell to=p2'")
 class Forgetful(Process):
-    """The vector only counts its own events: what others say that they knew is lost."""
+    """The vector clock counts only local events, and ignores the vectors in messages."""
 
     def merged(self, vector: Vector) -> Vector:
         return self.vector

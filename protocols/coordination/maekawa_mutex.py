@@ -1,20 +1,22 @@
-"""Maekawa's mutual exclusion: a committee of your own lets you in, and any two share a member.
+"""Maekawa's algorithm: quorum-based mutual exclusion with voting sets of size √n.
 
-Promise  At most one process is in the critical section.  Everybody who wants to enter does so, if
-         everybody who is inside leaves.  Without `yields` that is not promised: they may lock each
-         other out.
-Model    Asynchronous.  Links are FIFO, and lose and duplicate nothing.  Nobody crashes or lies.
-Why      A member votes for one process at a time, and any two committees share a member, so no two
-         processes have all votes of theirs.  Two may each hold a vote that the other one needs.
-         Then the member that both want asks for its vote back, for the older request, and whoever
-         is not inside yet gives it.
-Roles    p1, p2, .. are all alike.  The committees are lines of a projective plane: for n = 3, 7 or
-         13 each has K = 2, 3 or 4 members, and n = K(K-1)+1.  Smaller ones could all meet only if
-         some process sat on more of them than others do.
-Cost     3(K-1) messages for each visit if nobody else wants to enter, where K is about the root of
-         n; 2 delays to enter, and 2 from who leaves to who is next.
-Source   Maekawa, "A √N Algorithm for Mutual Exclusion in Decentralized Systems" (1985).  Its FAILED
-         messages are not needed: who is asked for a vote yields it unless it is inside.
+Promise  At most one process is in the critical section. Every process that requests entry
+         eventually enters, provided that every process that enters eventually leaves. Without
+         `yields` the second guarantee does not hold: processes may deadlock.
+Model    Asynchronous. Links are FIFO, and do not lose or duplicate messages. No crashes or
+         Byzantine faults.
+Why      Each process votes for one request at a time, and any two voting sets intersect, so no two
+         processes can both collect all their votes. Two processes may each hold a vote that the
+         other needs. A voter that receives an older request then asks for its vote back (INQUIRE),
+         and a process that has not entered yet returns it (YIELD).
+Roles    p1, p2, .. are identical. The voting sets (`committee`) are the lines of a projective
+         plane: for n = 3, 7 or 13 each has K = 2, 3 or 4 members, and n = K(K-1)+1. Smaller sets
+         could all intersect only if some process belonged to more of them than others do.
+Cost     3(K-1) messages per entry without contention, where K is about √n; 2 delays to enter, and 2
+         from one process's exit to the next one's entry.
+Source   Maekawa, "A √N Algorithm for Mutual Exclusion in Decentralized Systems" (1985). Its FAILED
+         messages are not needed here: a process always yields a vote unless it is in the critical
+         section.
 """
 
 from typing import Annotated
@@ -27,11 +29,12 @@ from playground.protocol.graphs import way
 from playground.protocol.pictures import Arrow, Cell, Mark, Network, network, picture
 
 Time = Annotated[int, ranked]
-Wish = tuple[Time, Pid]  # a request; the older one comes first
+Wish = tuple[Time, Pid]  # a request; older ones have priority
 
 LINES = {3: (0, 1), 7: (0, 1, 3), 13: (0, 1, 3, 9)}
-"""Steps round the ring from a process to the members of its committee.  They are perfect difference
-sets: any two committees share exactly one member."""
+"""Offsets around the ring from a process to the members of its voting set. They are perfect
+difference sets: any two voting sets share exactly one member.
+"""
 
 
 # fmt: off
@@ -44,21 +47,21 @@ class Release(Message, label="REL"):     time: Time
 
 
 class Process(exclusion.Competitor):
-    """Enters now and then, and votes for others."""
+    """A process that competes for the critical section and also acts as a voter."""
 
-    committee: tuple[Pid, ...]  # its own place is the first
+    committee: tuple[Pid, ...]  # its voting set, starting with itself
     yields: bool
     phase: Phase = "out"
     clock: Time = 0
-    wanted: Time = 0  # the time of its request
+    wanted: Time = 0  # the timestamp of its request
     votes: frozenset[Pid] = frozenset()
-    chosen: Wish | None = None  # for whom it votes
+    chosen: Wish | None = None  # the request that has its vote
     waiting: frozenset[Wish] = frozenset()
-    asked_back: bool = False  # has it asked for its vote?
+    asked_back: bool = False  # whether it has sent INQUIRE for this vote
 
     @upon(Enter)
     def want(self) -> None:
-        """Ask your committee, of which you are a member."""
+        """Request a vote from every member of the voting set, which includes this process."""
         if self.phase == "out":
             self.phase = "waiting"
             self.clock += 1
@@ -67,13 +70,13 @@ class Process(exclusion.Competitor):
 
     @upon(Request)
     def consider(self, src: Pid, time: Time) -> None:
-        """Vote for it, if your vote is free; for an older request ask for your vote back."""
+        """Queue the request. Grant the vote if it is free, or recall it for an older request."""
         self.clock = max(self.clock, time)
         self.waiting |= {(time, src)}
         self.vote()
 
     def vote(self) -> None:
-        """For the oldest request."""
+        """Vote for the oldest request, recalling the vote from a newer one if necessary."""
         oldest = min(self.waiting, default=None)
         if self.chosen is None and oldest is not None:
             self.chosen, self.asked_back = oldest, False
@@ -88,7 +91,7 @@ class Process(exclusion.Competitor):
 
     @upon(Vote)
     def count(self, src: Pid, time: Time) -> None:
-        """With all votes of your committee you may enter."""
+        """Count the vote, and enter once the whole voting set has voted."""
         if (time, self.phase) != (self.wanted, "waiting"):
             return
         self.votes |= {src}
@@ -98,7 +101,7 @@ class Process(exclusion.Competitor):
 
     @upon(Inquire)
     def give_back(self, src: Pid, time: Time) -> None:
-        """Unless you are inside: then the vote comes back when you leave."""
+        """Yield the vote, unless in the critical section: then the release will return it."""
         if time == self.wanted and self.may_give_back():
             self.votes -= {src}
             self.send(Yield(time), to=src)
@@ -108,7 +111,7 @@ class Process(exclusion.Competitor):
 
     @upon(Yield)
     def take_back(self, src: Pid, time: Time) -> None:
-        """It waits again, and the oldest gets the vote."""
+        """Requeue the request that yielded, and vote for the oldest one."""
         if self.chosen == (time, src):
             self.waiting |= {self.chosen}
             self.chosen = None
@@ -137,9 +140,9 @@ class Process(exclusion.Competitor):
 
 
 def setup(n: int = 3, yields: bool = True) -> Nodes:
-    """Processes p1.. pn, of which there are 3, 7 or 13."""
+    """Processes p1.. pn, where n is 3, 7 or 13."""
     if n not in LINES:
-        raise ValueError("there are committees for 3, 7 or 13 processes")
+        raise ValueError("n must be 3, 7 or 13, the sizes that have voting sets")
     ring = pids("p", n)
     return [
         Process(pid, tuple(ring[(at + step) % n] for step in LINES[n]), yields)
@@ -163,14 +166,14 @@ visits_over_time = exclusion.visits_over_time
 
 @showpiece(("p1", Enter()), ("p2", Enter()), ("p3", Enter()))
 def standstill(system: System) -> Verdict:
-    """Three processes want to enter, and each member votes for another one of them."""
+    """Three processes request entry, and each voter has voted for a different one."""
     chosen = {p.chosen[1] for p in system.up(Process) if p.chosen}
     return len(chosen) == 3 and all(p.phase == "waiting" for p in system.up(Process))
 
 
 @picture()
 def who_waits_for_whom(system: System) -> Network:
-    """An arrow leads from a process to the one that has a vote it needs."""
+    """The wait-for graph: an arrow leads from a process to one that holds a vote it needs."""
     processes = system.all(Process)
     waits = [(w, p.chosen[1], p.pid) for p in processes if p.chosen for _, w in sorted(p.waiting)]
     graph = Map((p.pid, tuple(b for a, b, _ in waits if a == p.pid)) for p in processes)

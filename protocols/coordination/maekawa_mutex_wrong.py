@@ -1,4 +1,4 @@
-"""Maekawa's mutual exclusion gone wrong."""
+"""Known bugs of Maekawa's algorithm."""
 
 from playground.protocol import breaks
 from protocols.coordination.maekawa_mutex import Process
@@ -6,7 +6,7 @@ from protocols.coordination.maekawa_mutex import Process
 
 @breaks("mutual_exclusion")
 class Generous(Process):
-    """Whoever is asked gives its vote back, even if it is inside."""
+    """A process yields a vote on INQUIRE even while it is in the critical section."""
 
     def may_give_back(self) -> bool:
         return True

@@ -1,16 +1,18 @@
-"""Ricart and Agrawala's mutual exclusion: ask everybody, and who wants it more lets you wait.
+"""Ricart-Agrawala: mutual exclusion by permission, with deferred replies.
 
-Promise  At most one process is in the critical section.  Everybody who wants to enter does so, if
-         everybody who is inside leaves.
-Model    Asynchronous.  Links lose nothing; they may duplicate and reorder.  Nobody crashes or lies:
-         one process that is down stops all who want to enter.
-Why      Of two that want to enter, the one with the newer request lets the other one go first.  It
-         answers only when it has left; so who has all answers is alone.
-Roles    p1, p2, .. are all alike.  An answer replaces both the acknowledgement and the release of
-         Lamport's protocol: no queue is needed, and no order of messages.
-Cost     2(n-1) messages for each visit; 2 delays to enter, and 1 from who leaves to who is next.
+Promise  At most one process is in the critical section. Every process that requests entry
+         eventually enters, provided that every process that enters eventually leaves.
+Model    Asynchronous. Links may duplicate and reorder messages, but do not lose them. No crashes or
+         Byzantine faults: one crashed process blocks all requests.
+Why      A process enters once all others have replied to its request. Of two competing processes,
+         the one with the earlier request defers its reply until it has left the critical section,
+         so only one can collect all replies.
+Roles    p1, p2, .. are identical. A reply replaces both the acknowledgment and the release of
+         Lamport's algorithm, so neither a queue nor FIFO links are needed.
+Cost     2(n-1) messages per entry; 2 delays to enter, and 1 from one process's exit to the next
+         one's entry.
 Source   Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks"
-         (1981).  There answers have no number, as links don't duplicate.
+         (1981). In the paper replies carry no timestamp, because links do not duplicate.
 """
 
 from typing import Annotated
@@ -30,18 +32,18 @@ class Reply(Message,   label="REPLY"): time: Time  # of the request that it answ
 
 
 class Process(exclusion.Competitor):
-    """Enters now and then, and lets others enter."""
+    """A process that requests permission to enter, and grants it to others."""
 
     others: tuple[Pid, ...]
     phase: Phase = "out"
     clock: Time = 0
-    wanted: Time = 0  # the time of its request
+    wanted: Time = 0  # the timestamp of its request
     replies: frozenset[Pid] = frozenset()
-    deferred: frozenset[tuple[Time, Pid]] = frozenset()  # who gets an answer later
+    deferred: frozenset[tuple[Time, Pid]] = frozenset()  # requests to answer on leaving
 
     @upon(Enter)
     def want(self) -> None:
-        """Ask everybody."""
+        """Send a timestamped request to all other processes."""
         if self.phase != "out":
             return
         self.phase = "waiting"
@@ -52,7 +54,7 @@ class Process(exclusion.Competitor):
 
     @upon(Request)
     def answer(self, src: Pid, time: Time) -> None:
-        """At once; or when you have left, if you want it more."""
+        """Reply immediately, or defer the reply if this process has priority."""
         self.clock = max(self.clock, time) + 1
         if self.comes_first(time, src):
             self.deferred |= {(time, src)}
@@ -60,7 +62,7 @@ class Process(exclusion.Competitor):
             self.send(Reply(time), to=src)
 
     def comes_first(self, time: Time, pid: Pid) -> bool:
-        """Are you inside, or is your request older?"""
+        """Return whether this process is in the critical section or has an earlier request."""
         older = (self.wanted, self.pid) < (time, pid)
         return self.phase == "inside" or (self.phase == "waiting" and older)
 
@@ -71,7 +73,7 @@ class Process(exclusion.Competitor):
             self.enter_if_all_agree()
 
     def is_mine(self, time: Time) -> bool:
-        """Does it answer the request that you wait for?"""
+        """Return whether a reply with this timestamp answers the pending request."""
         return self.phase == "waiting" and time == self.wanted
 
     def enter_if_all_agree(self) -> None:
@@ -81,7 +83,7 @@ class Process(exclusion.Competitor):
 
     @upon(Leave)
     def leave(self) -> None:
-        """Answer all that have waited for you."""
+        """Leave the critical section and send all deferred replies."""
         if self.phase != "inside":
             return
         self.phase = "out"
@@ -102,7 +104,7 @@ class Process(exclusion.Competitor):
 def setup(n: int = 2) -> Nodes:
     """Processes p1.. pn."""
     if n < 1:
-        raise ValueError("somebody must want to enter")
+        raise ValueError("n must be at least 1")
     ring = pids("p", n)
     return [Process(pid, tuple(other for other in ring if other != pid)) for pid in ring]
 
@@ -121,5 +123,5 @@ served = exclusion.served
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def polite(system: System) -> Verdict:
-    """Both want to enter, and the younger request lets the older one go first: its answer waits."""
+    """Both processes request entry. The earlier request goes first and defers its reply."""
     return any(p.phase == "inside" and p.deferred for p in system.up(Process))

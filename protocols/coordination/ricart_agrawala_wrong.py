@@ -1,4 +1,4 @@
-"""Ricart and Agrawala's mutual exclusion gone wrong."""
+"""Known bugs of Ricart-Agrawala."""
 
 from playground.protocol import Pid, breaks
 from protocols.coordination.ricart_agrawala import Process, Time
@@ -9,7 +9,7 @@ from protocols.coordination.ricart_agrawala import Process, Time
     search="--ask 'p1 Enter then Leave' --ask 'p1 Enter' --ask 'p2 Enter' --duplicates 1",
 )
 class Untagged(Process):
-    """Any answer counts, also a late copy of one to an earlier request."""
+    """Any reply counts, even a late duplicate of the reply to an earlier request."""
 
     def is_mine(self, time: Time) -> bool:
         return self.phase == "waiting"
@@ -17,7 +17,9 @@ class Untagged(Process):
 
 @breaks("mutual_exclusion", search="--ask 'p1 Enter' --ask 'p2 Enter'")
 class Obliging(Process):
-    """Only who is inside lets others wait: two that want to enter let each other in."""
+    """A process defers replies only in the critical section, so two waiting processes admit each
+    other.
+    """
 
     def comes_first(self, time: Time, pid: Pid) -> bool:
         return self.phase == "inside"
@@ -25,7 +27,7 @@ class Obliging(Process):
 
 @breaks("served", search="--ask 'p1 Enter then Leave' --ask 'p2 Enter then Leave'")
 class BothFirst(Process):
-    """The times alone are compared: two requests with the same time wait for each other."""
+    """Timestamps have no tie-breaker, so two requests with the same timestamp deadlock."""
 
     def comes_first(self, time: Time, pid: Pid) -> bool:
         return self.phase == "inside" or (self.phase == "waiting" and self.wanted <= time)

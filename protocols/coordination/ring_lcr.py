@@ -1,16 +1,16 @@
-"""Election on a ring: names go round, and only the highest comes home.
+"""Chang-Roberts (LCR): leader election on a ring, in which the highest identifier wins.
 
-Promise  There is at most one leader: the process with the highest number.  If nobody crashes, all
-         know it in the end, whoever begins.
-Model    Asynchronous.  Links go in one direction and lose nothing; they may duplicate and reorder.
-         Nobody crashes or lies.
-Why      Each process swallows the numbers that are lower than its own.  So a number that has been
-         all round is higher than all others.
-Roles    p1, p2, .. stand in a ring, each with a number that no other one has.  Who swallows a
-         number sends its own, if it has not yet: else nobody would win if the highest did not
-         begin.
-Cost     If all begin, 2n-1 ELECT messages if the numbers rise along the ring, and n(n+1)/2 if they
-         fall.  And n messages that tell all.
+Promise  There is at most one leader: the process with the highest identifier. Without crashes,
+         every process eventually learns the leader, whichever process starts the election.
+Model    Asynchronous. Links are unidirectional; they may duplicate and reorder messages, but do not
+         lose them. No crashes or Byzantine faults.
+Why      Each process discards identifiers lower than its own. An identifier that travels around the
+         whole ring is therefore the highest.
+Roles    p1, p2, .. form a ring, each with a unique identifier (`number`). A process that discards
+         an identifier sends its own, unless it already has; otherwise there would be no winner
+         unless the highest process started the election.
+Cost     If all processes start, 2n-1 ELECT messages when the identifiers increase along the ring,
+         and n(n+1)/2 when they decrease. Announcing the leader takes n more messages.
 Source   Le Lann (1977); Chang and Roberts, "An Improved Algorithm for Decentralized Extrema-Finding
          in Circular Configurations of Processes" (1979).
 """
@@ -31,7 +31,7 @@ class Leader(Message, label="LEADER"):  pid: Pid
 
 
 class Process(election.Candidate):
-    """Has a number, and knows the next of the ring."""
+    """A process with a unique identifier and a link to its successor."""
 
     next: Pid
     number: Number
@@ -40,14 +40,14 @@ class Process(election.Candidate):
 
     @upon(Elect)
     def stand(self) -> None:
-        """Send your number round, but only once."""
+        """Become a candidate: send the identifier around the ring, only once."""
         if not self.stands:
             self.stands = True
             self.send(Election(self.number), to=self.next)
 
     @upon(Election)
     def compare(self, src: Pid, number: Number) -> None:
-        """Let a higher number pass; against a lower one stand yourself."""
+        """Forward a higher identifier; discard a lower one and become a candidate."""
         if number > self.number:
             self.send(Election(number), to=self.next)
         elif number < self.number:
@@ -56,7 +56,7 @@ class Process(election.Candidate):
             self.lead()
 
     def lead(self) -> None:
-        """Your number has come home."""
+        """Become the leader, because the identifier has traveled around the whole ring."""
         if self.leader is None:
             self.leader = self.pid
             self.output(Elected(self.pid))
@@ -64,7 +64,7 @@ class Process(election.Candidate):
 
     @upon(Leader)
     def follow(self, src: Pid, pid: Pid) -> None:
-        """Pass the news on, until it is where it began."""
+        """Record the leader and forward the announcement, until it returns to the leader."""
         if self.leader is None:
             self.leader = pid
             self.output(Elected(pid))
@@ -82,7 +82,7 @@ class Process(election.Candidate):
 
 
 def setup(n: int = 3, numbers: tuple[Number, ...] = ()) -> Nodes:
-    """Processes p1.. pn, with these numbers in the order of the ring, by default 1.. n."""
+    """Processes p1.. pn, with the identifiers `numbers` in ring order, by default 1.. n."""
     numbers = numbers or tuple(range(1, n + 1))
     ring = pids("p", len(numbers))
     if len(ring) < 2:
@@ -111,9 +111,9 @@ agreement = election.agreement
 elected = election.elected
 
 
-@always()
+@always(label="Highest identifier wins")
 def highest_wins(system: System) -> Verdict:
-    """Only the process with the highest number is elected."""
+    """Only the process with the highest identifier is elected."""
     highest = max(system.all(Process), key=lambda p: p.number).pid
     for p in system.up(Process):
         if p.leader not in (None, highest):
@@ -123,7 +123,7 @@ def highest_wins(system: System) -> Verdict:
 
 @picture(sees=[bids, news])
 def round_the_ring(system: System) -> Network:
-    """Each process with its number, and the numbers that travel round the ring."""
+    """Each process with its identifier, and the identifiers in flight around the ring."""
     processes = system.all(Process)
     states: dict[Pid, str | Cell] = {}
     for p in processes:

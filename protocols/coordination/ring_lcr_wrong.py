@@ -1,4 +1,4 @@
-"""Election on a ring gone wrong."""
+"""Known bugs of leader election on a ring."""
 
 from playground.protocol import Pid, breaks, upon
 from protocols.coordination.ring_lcr import Election, Number, Process
@@ -6,7 +6,9 @@ from protocols.coordination.ring_lcr import Election, Number, Process
 
 @breaks("elected")
 class Passive(Process):
-    """Who swallows a number does not stand itself: if the highest was not asked, nobody wins."""
+    """A process that discards an identifier does not become a candidate, so there is no winner
+    unless the highest process starts the election.
+    """
 
     @upon(Election)
     def compare(self, src: Pid, number: Number) -> None:
@@ -16,8 +18,9 @@ class Passive(Process):
 
 @breaks("one_leader", search="--ask 'p1 Elect' --ask 'p2 Elect'")
 class Hasty(Process):
-    """A process leads as soon as a lower number comes, which proves nothing of those that are
-    higher."""
+    """A process becomes the leader on receiving a lower identifier, although a higher one may
+    exist.
+    """
 
     @upon(Election)
     def compare(self, src: Pid, number: Number) -> None:

@@ -1,22 +1,24 @@
-"""Token mutual exclusion: whoever holds the token may enter.
+"""Token ring mutual exclusion: only the token holder may enter the critical section.
 
-Promise  At most one process is in the critical section.  Everybody who wants to enter does so, if
-         everybody who is inside leaves.  If the token is lost with the process that holds it, the
-         others wait until the group makes a new one.
-Model    Asynchronous.  Links lose nothing; they may duplicate and reorder.  Any number of processes
-         crash, and do not come back.  Only crashed processes are excluded from the ring.  Nobody
-         lies.
-Why      There is one token.  Copies of it are harmless: it counts its hops, and a process ignores a
-         token that is not newer than the last one it held.
-Roles    p1, p2, .. stand in a ring.  Whoever leaves passes the token on at once, or it could enter
-         again and again.  Whoever does not want to enter passes it on when `Pass` goes off.
-Renewal  You are the membership service: `NewView` closes the ring without those that have crashed
-         (VIEW).  Each process tells the first of the ring whether it has had the token since (HAD).
-         If nobody has, the first one makes another token.  A process that holds the old one keeps
-         it, and may go on inside; but the old one is refused wherever it arrives now.
-Cost     0 to n-1 messages to enter, and up to n delays, if the token has just gone; n messages for
-         each round of the token, even if nobody wants to enter.  2(m-1) messages and 2 delays for a
-         new ring of m processes.
+Promise  At most one process is in the critical section. Every process that requests entry
+         eventually enters, provided that every process that enters eventually leaves. If the holder
+         crashes, the token is lost, and the others wait until the group regenerates it.
+Model    Asynchronous. Links may duplicate and reorder messages, but do not lose them. Any number of
+         processes may crash, without recovery. Only crashed processes are excluded from the ring.
+         No Byzantine faults.
+Why      There is one token. Duplicates are harmless: the token carries a hop count, and a process
+         ignores a token that is not newer than the last one it held.
+Roles    p1, p2, .. form a ring. A process that leaves the critical section passes the token on
+         immediately, so that it cannot starve the others. An idle holder passes it on when `Pass`
+         fires.
+Renewal  You act as the membership service: `NewView` forms a new ring without the crashed processes
+         (VIEW). Each process reports to the first member whether it has held the token in the new
+         ring (HAD). If none has, the first member regenerates it. A process that holds the old
+         token keeps it, and may stay in the critical section; an old token that is still in flight
+         is rejected on arrival.
+Cost     0 to n-1 messages to enter, and up to n delays if the token has just left; n messages per
+         rotation of the token, even when no process wants to enter. 2(m-1) messages and 2 delays
+         for a new ring of m processes.
 Source   Le Lann, "Distributed Systems - Towards a Formal Approach" (1977).
 """
 
@@ -29,7 +31,7 @@ from playground.protocol.exclusion import Enter, Entered, Leave, Left, Phase
 from playground.protocol.membership import NewView
 from playground.protocol.pictures import Network, picture, token_ring
 
-Ring = tuple[Pid, ...]  # the shorter, the newer
+Ring = tuple[Pid, ...]  # a shorter ring is newer
 Hop = Annotated[int, ranked]
 
 
@@ -42,17 +44,17 @@ class Pass(Timer):                   pass
 
 
 class Process(exclusion.Competitor):
-    """Waits for the token."""
+    """A process that enters the critical section only while it holds the token."""
 
     all: Ring
     ring: Ring = initially(lambda self: self.all)
     phase: Phase = "out"
     holds: bool = False
-    hop: Hop = 0  # of the last token that it held in this ring
-    had: Map[Pid, bool] = Map()  # who has held a token of this ring
+    hop: Hop = 0  # hop count of the last token that it held in this ring
+    had: Map[Pid, bool] = Map()  # whether each member has held a token of this ring
 
     def start(self) -> None:
-        """The first of the ring begins with the token."""
+        """Create the token at the first member of the ring."""
         if self.ring[0] == self.pid:
             self.hold(1)
 
@@ -90,7 +92,7 @@ class Process(exclusion.Competitor):
 
     @upon(Pass)
     def pass_on(self) -> None:
-        """Give the token to the next of the ring, unless you are inside."""
+        """Pass the token to the successor, unless in the critical section."""
         if self.holds and self.may_pass():
             self.holds = False
             after = self.ring[(self.ring.index(self.pid) + 1) % len(self.ring)]
@@ -101,25 +103,25 @@ class Process(exclusion.Competitor):
 
     @upon(NewView)
     def close(self, members: Ring) -> None:
-        """Close the ring without those that have crashed."""
+        """Announce a new ring without the crashed processes."""
         self.send(View(members), to=members)
 
     @upon(View)
     def follow(self, src: Pid, ring: Ring) -> None:
-        """Join the ring, and tell its first process whether you have had a token there."""
+        """Join the ring, and report to its first member whether this process has held its token."""
         self.join(ring)
         if ring == self.ring:
             self.send(Had(ring, self.hop > 0), to=ring[0])
 
     def join(self, ring: Ring) -> None:
-        """In a newer ring hops count anew.  If you hold the token, it belongs to that ring now."""
+        """Switch to a newer ring and reset the hop count. A token held here moves to that ring."""
         if len(ring) < len(self.ring):
             self.ring, self.had = ring, Map()
             self.hop = 1 if self.holds else 0
 
     @upon(Had)
     def count(self, src: Pid, ring: Ring, had: bool) -> None:
-        """Nobody has had a token: it is lost, or is refused by now wherever it arrives."""
+        """Regenerate the token if no member has held it: the old one is lost or will be rejected."""
         self.join(ring)
         if ring == self.ring:
             self.had |= {src: had}
@@ -165,15 +167,15 @@ mutual_exclusion = exclusion.mutual_exclusion
 served = exclusion.served
 
 
-@always()
+@always(label="Token uniqueness")
 def one_token(system: System) -> Verdict:
-    """No two processes that are up hold the token."""
+    """No two running processes hold the token."""
     return sum(process.holds for process in system.up(Process)) <= 1
 
 
 @picture(sees=[tokens])
 def token(system: System) -> Network:
-    """The newest ring, and where the token is."""
+    """The latest ring, and the location of the token."""
     ring = min((p.ring for p in system.all(Process)), key=len)
     holders = [p.pid for p in system.up(Process) if p.holds]
     return token_ring(system, ring, holders, system.in_flight(tokens))
