@@ -1,19 +1,19 @@
-"""Eventually perfect: whoever was suspected by mistake is given more time.
+"""Eventually perfect failure detector (◇P): heartbeats with adaptive timeouts.
 
-Promise  Complete, and accurate in the end: a process that crashes is suspected by everybody who is
-         up, and after some time nobody who is up is suspected.  Until then there may be any number
-         of mistakes, but each is put right when the next beat comes.
-Model    Partially synchronous.  There is a bound on delays, but nobody knows it; or it holds only
-         from some time on, and nobody knows when.  Links lose nothing; they may reorder and
-         duplicate.  Nodes crash and come back.
-Why      After each mistake, the victim is given `delta` more time.  So if delays have any bound,
-         the timeout outgrows it after a limited number of mistakes; and however long you wait, a
-         dead process does not beat.  If delays grow for ever, the mistakes never end: that is
-         asynchrony.
-Roles    p1.. pn, all alike.  `Beat` is when to send the next heartbeat, `Check` when to stop
-         waiting for one.  A process that comes back from a crash was not suspected by mistake, so
-         it starts with the first timeout again.
-Cost     n(n-1) messages for each period.
+Promise  Completeness and eventual accuracy: every running process eventually suspects every crashed
+         process, and after some time no running process is suspected. Until then there may be any
+         number of false suspicions, but each is withdrawn when the next heartbeat arrives.
+Model    Partially synchronous: delays have a bound that is unknown, or that holds only after an
+         unknown time. Links may reorder and duplicate messages, but do not lose them. Nodes may
+         crash and recover.
+Why      After each false suspicion, the timeout for that process grows by `delta`. If delays have
+         any bound, the timeout exceeds it after finitely many mistakes; and a crashed process sends
+         no heartbeat, however long the timeout. If delays grow without bound, as they may in an
+         asynchronous system, the mistakes never end.
+Roles    p1.. pn are identical. `Beat` triggers the next heartbeat, and `Check` is the timeout for
+         one. A process that recovers from a crash was suspected correctly, so its timeout is reset
+         to the initial value.
+Cost     n(n-1) messages per period.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996),
          for the class, and the algorithm for partial synchrony; Chase, "Distributed Systems,
          Failures, and Consensus" (lecture, Duke University); "Fault-Tolerant Distributed Services
@@ -25,7 +25,7 @@ from playground.protocol import Verdict, between, detector, pids, showpiece, sta
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 
-NEVER: Sign = (0, 0)  # before every sign of life
+NEVER: Sign = (0, 0)  # older than every heartbeat
 
 
 # fmt: off
@@ -36,39 +36,41 @@ class Check(Timer,       label="check"):   of: Pid
 
 
 class Process(Detector):
-    """Sends heartbeats, and listens to the others, with growing patience."""
+    """A process that sends heartbeats and monitors the others with growing timeouts."""
 
     others: tuple[Pid, ...]
     period: Instant
-    timeout: Instant  # to begin with
+    timeout: Instant  # the initial timeout
     delta: Instant
     incarnation: int = stable(0)
     seq: Seq = 0
     last: Map[Pid, Sign] = Map()
-    timeouts: Map[Pid, Instant] = Map()  # of those to whom more was given
+    timeouts: Map[Pid, Instant] = Map()  # timeouts that have been increased
     suspected: frozenset[Pid] = frozenset()
 
     def start(self) -> None:
-        """Show that you are there, and expect the same of the others."""
+        """Send a first heartbeat, and start a timeout for every other process."""
         self.beat()
         for other in self.others:
             self.set_timer(Check(other), after=self.timeout)
 
     def recover(self) -> None:
-        """A new life: its first beat is newer than the last one of the life before."""
+        """Start a new incarnation, whose heartbeats are newer than all earlier ones."""
         self.incarnation += 1
         self.start()
 
     @upon(Beat)
     def beat(self) -> None:
-        """Once in every period, a sign of life for everybody."""
+        """Send a heartbeat to all other processes, once per period."""
         self.seq += 1
         self.send(Heartbeat(self.incarnation, self.seq), to=self.others)
         self.set_timer(Beat(), after=self.period)
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """It is alive; if you thought otherwise, be more patient with it from now on."""
+        """Trust the sender of a new heartbeat, and increase its timeout if it was falsely
+        suspected.
+        """
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if incarnation > self.known(src):
@@ -90,7 +92,7 @@ class Process(Detector):
 
     @upon(Check)
     def suspect(self, of: Pid) -> None:
-        """It has been silent for longer than ever before."""
+        """Suspect a process whose timeout has expired."""
         self.suspected |= {of}
         self.output(Suspect(of))
 
@@ -114,18 +116,18 @@ def setup(
 ) -> Nodes:
     """Processes p1.. pn."""
     if n < 1 or min(period, timeout, delta) <= 0:
-        raise ValueError("there must be a process, and period, timeout and delta must be above 0")
+        raise ValueError("n must be at least 1, and period, timeout and delta must be positive")
     p = pids("p", n)
     return [Process(q, tuple(o for o in p if o != q), period, timeout, delta) for q in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """No bound on delays is known; anybody may crash, and come back."""
+    """No bound on delays is known; any process may crash and recover."""
     return Model(timing="timed", links=("duplicating", "reordering"), crashes=len(nodes))
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 
@@ -133,9 +135,9 @@ accuracy = detector.accuracy
 freshness = detector.freshness
 
 
-@between()
+@between(label="Timeout reset")
 def fresh_start(before: System, after: System) -> Verdict:
-    """A process that is back from a crash starts anew: it gets the first timeout."""
+    """The timeout for a process is reset to its initial value when that process restarts."""
     known = {p.pid: p for p in before.all(Process)}
     for p in after.up(Process):
         for who in p.timeouts:
@@ -156,15 +158,13 @@ mistaken = detector.mistaken
 
 @showpiece()
 def more_patience(system: System) -> Verdict:
-    """Learned from a mistake: a process that was suspected and has turned up again is given more
-    time."""
+    """A falsely suspected process has sent a heartbeat, and its timeout has been increased."""
     return any(process.timeouts for process in system.up(Process))
 
 
 @showpiece(first=["cut {p1, p2} | {p3}"])
 def two_sides(system: System) -> Verdict:
-    """The network has split: those on each side hear from each other, and take all on the other
-    side for dead."""
+    """The network is partitioned: each process trusts its own side and suspects the other."""
     up = system.up(Process)
     pids = {process.pid for process in up}
     apart = all(pids - {p.pid} - p.suspected <= p.last.keys() for p in up)

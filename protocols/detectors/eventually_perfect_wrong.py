@@ -1,4 +1,4 @@
-"""Eventually perfect gone wrong: a mistake that is easily made."""
+"""Known bugs of the eventually perfect failure detector."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.detector import Seq
@@ -7,8 +7,9 @@ from protocols.detectors.eventually_perfect import Check, Heartbeat, Process
 
 @breaks("fresh_start", search="--set n=2 --crashes 1")
 class KeepsPatience(Process):
-    """It is as patient with a restarted process as it was before the crash; so it takes ever longer
-    to notice the next one."""
+    """A restarted process keeps its increased timeout, so detecting its next crash takes ever
+    longer.
+    """
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:

@@ -1,19 +1,20 @@
-"""Fixed timeout: wait for a while, perhaps wait again, and then hope that it is dead.
+"""Fixed timeout: a practical failure detector that is complete but not always accurate.
 
-Promise  Complete, and nearly always right.  A process that crashes is suspected by everybody who is
-         up.  One that is up is suspected only if some of its beats in a row are slower than the
+Promise  Complete, and usually accurate. Every running process eventually suspects every crashed
+         process. A running process is suspected only if enough consecutive heartbeats miss the
          timeout.
-Model    No bound on delays is known.  Links lose nothing; they may reorder and duplicate.  Nodes
-         crash and come back.
-Why      This is how real systems do it: assume that delays are bounded, with several retries, and
-         tune the timeout to what was observed.  Such a detector is live, but not accurate: no
-         timeout is long enough for the slowest message.  So whoever acts on it needs a plan for a
-         site that turns out to be alive: restore it, or kill it.
-Roles    p1.. pn, all alike.  `Check` is when a beat counts as missed; after `retries` missed beats
-         in a row a process is suspected.  With `tuned` the timeout is the mean of the last gaps
-         between beats plus four times their deviation, but at least `grain`, as TCP tunes its
-         timer.  When a suspect turns out to be alive, tuning restarts from `timeout`.
-Cost     n(n-1) messages for each period.
+Model    No bound on delays is known. Links may reorder and duplicate messages, but do not lose
+         them. Nodes may crash and recover.
+Why      Real systems work this way: they assume bounded delays, allow several retries, and tune the
+         timeout to observed delays. Such a detector is live, but not accurate: no timeout is long
+         enough for the slowest message. A system that acts on it needs a plan for a suspected node
+         that turns out to be alive: restore it, or kill it.
+Roles    p1.. pn are identical. When `Check` fires, a heartbeat counts as missed; after `retries`
+         consecutive misses the process is suspected. With `tuned`, the timeout is the mean of the
+         recent gaps between heartbeats plus a margin of four times their deviation, but at least
+         `grain`, as in TCP's retransmission timer. When a suspect turns out to be alive, tuning
+         restarts from `timeout`.
+Cost     n(n-1) messages per period.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Jacobson,
          "Congestion Avoidance and Control" (1988), for the tuning.
 """
@@ -23,8 +24,8 @@ from playground.protocol import System, Verdict, detector, outputs, pids, showpi
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 
-NEVER: Sign = (0, 0)  # before every sign of life
-WINDOW = 4  # gaps that are remembered
+NEVER: Sign = (0, 0)  # older than every heartbeat
+WINDOW = 4  # number of recent gaps used for tuning
 
 
 # fmt: off
@@ -35,7 +36,7 @@ class Check(Timer,       label="check"):   of: Pid
 
 
 class Process(Detector):
-    """Sends heartbeats, and listens to the others."""
+    """A process that sends heartbeats and monitors the others."""
 
     others: tuple[Pid, ...]
     period: Instant
@@ -45,30 +46,30 @@ class Process(Detector):
     incarnation: int = stable(0)
     seq: Seq = 0
     last: Map[Pid, Sign] = Map()
-    missed: Map[Pid, int] = Map()  # beats in a row
+    missed: Map[Pid, int] = Map()  # consecutive missed heartbeats
     suspected: frozenset[Pid] = frozenset()
 
     def start(self) -> None:
-        """Show that you are there, and expect the same of the others."""
+        """Send a first heartbeat, and start a timeout for every other process."""
         self.beat()
         for other in self.others:
             self.set_timer(Check(other), after=self.timeout)
 
     def recover(self) -> None:
-        """A new life: its first beat is newer than the last one of the life before."""
+        """Start a new incarnation, whose heartbeats are newer than all earlier ones."""
         self.incarnation += 1
         self.start()
 
     @upon(Beat)
     def beat(self) -> None:
-        """Once in every period, a sign of life for everybody."""
+        """Send a heartbeat to all other processes, once per period."""
         self.seq += 1
         self.send(Heartbeat(self.incarnation, self.seq), to=self.others)
         self.set_timer(Beat(), after=self.period)
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """It is alive, and is given the same time again."""
+        """Trust the sender of a new heartbeat, and restart its timeout."""
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if src in self.suspected:
@@ -82,7 +83,7 @@ class Process(Detector):
 
     @upon(Check)
     def miss(self, of: Pid) -> None:
-        """It is late.  Give it another chance, but not for ever."""
+        """Count a missed heartbeat, and suspect the process after `retries` consecutive misses."""
         missed = self.missed.get(of, 0) + 1
         self.missed |= {of: missed}
         if missed < self.retries:
@@ -92,7 +93,7 @@ class Process(Detector):
             self.output(Suspect(of))
 
     def patience(self, who: Pid) -> Instant:
-        """How long to wait for the next beat."""
+        """Return the timeout for the next heartbeat of this process."""
         return self.timeout
 
     def __pane__(self) -> Pane:
@@ -105,14 +106,14 @@ class Process(Detector):
 
 
 class Tuned(Process):
-    """Learns how long to wait from how long it has had to wait."""
+    """A process that adapts its timeouts to the observed gaps between heartbeats."""
 
-    heard: Map[Pid, Moment] = Map()  # when each beat last, of those that are not suspected
-    gaps: Map[Pid, tuple[Instant, ...]] = Map()  # the last ones between the beats of each
+    heard: Map[Pid, Moment] = Map()  # arrival time of each trusted process's last heartbeat
+    gaps: Map[Pid, tuple[Instant, ...]] = Map()  # recent gaps between each process's heartbeats
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """It is alive; remember how long it was silent."""
+        """Record the gap since the sender's previous heartbeat, and trust the sender."""
         now = self.local_time()
         if (incarnation, seq) > self.last.get(src, NEVER):
             if src in self.heard:
@@ -125,13 +126,13 @@ class Tuned(Process):
 
     @upon(Check)
     def miss(self, of: Pid) -> None:
-        """The time during which it is suspected does not count as a gap between two beats."""
+        """Count a missed heartbeat. Time spent under suspicion is not recorded as a gap."""
         super().miss(of)
         if of in self.suspected:
             self.heard = self.heard.without(of)
 
     def patience(self, who: Pid) -> Instant:
-        """The mean of the gaps, plus four times their mean deviation from it."""
+        """Return the mean gap plus four times the mean deviation."""
         gaps = self.gaps.get(who)
         if not gaps:
             return self.timeout
@@ -153,18 +154,18 @@ def setup(
 ) -> Nodes:
     """Processes p1.. pn."""
     if n < 1 or retries < 1 or min(period, timeout, grain) <= 0:
-        raise ValueError("there must be a process, and all times and retries must be above 0")
+        raise ValueError("n and retries must be at least 1, and all times must be positive")
     p, role = pids("p", n), Tuned if tuned else Process
     return [role(q, tuple(o for o in p if o != q), period, timeout, retries, grain) for q in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """No bound on delays is known; anybody may crash, and come back."""
+    """No bound on delays is known; any process may crash and recover."""
     return Model(timing="timed", links=("duplicating", "reordering"), crashes=len(nodes))
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 
@@ -184,6 +185,7 @@ mistaken = detector.mistaken
 
 @showpiece(sees=[withdrawals])
 def taken_back(system: System) -> Verdict:
-    """The beat was only late: somebody takes a suspicion back.  But what was done about it in the
-    meantime is done."""
+    """A heartbeat was only late, and a suspicion is withdrawn. Actions taken in the meantime are
+    not undone.
+    """
     return bool(system.seen(withdrawals))

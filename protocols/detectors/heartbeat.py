@@ -1,19 +1,19 @@
-"""Heartbeats: a process that is silent for too long is dead, if silence can mean nothing else.
+"""Heartbeats: a perfect failure detector (P) for synchronous systems.
 
-Promise  Complete and accurate: a perfect detector.  A process that crashes is suspected by
-         everybody who is up within delay + timeout, and nobody is suspected who has not crashed.
-Model    Synchronous.  A message takes at most `delay`, none is lost, nodes do at once what is due,
-         and clocks run at a rate of 1, give or take `rho`.  Messages may be reordered and
-         duplicated.  Nodes crash and come back.
-Why      Each process sends a heartbeat every `period`, so there is never more than period + delay
-         between two that arrive.  If you have waited for longer than that, even by the fastest
-         clock, there won't be another one.  In an asynchronous system no time is long enough: there
-         a detector may be accurate or live, but not both.  Otherwise it could be used to solve
-         consensus, which FLP rules out.
-Roles    p1.. pn, all alike.  `Beat` is when to send the next heartbeat, `Check` when to stop
-         waiting for one.  A beat carries the sender's incarnation and its number, so that an old
-         one, late or copied, is no sign of life.
-Cost     n(n-1) messages for each period.
+Promise  Completeness and accuracy: every running process suspects a crashed process within delay +
+         timeout, and no process is suspected before it crashes.
+Model    Synchronous. A message takes at most `delay`, none is lost, nodes take due steps
+         immediately, and clock rates are within `rho` of 1. Messages may be reordered and
+         duplicated. Nodes may crash and recover.
+Why      Each process sends a heartbeat every `period`, so consecutive heartbeats arrive at most
+         period + delay apart. A longer silence, after allowing for clock drift, implies a crash. In
+         an asynchronous system no timeout is long enough: a detector can be accurate or live
+         (complete), but not both. Otherwise it could be used to solve consensus, which FLP rules
+         out.
+Roles    p1.. pn are identical. `Beat` triggers the next heartbeat, and `Check` is the timeout for
+         one. A heartbeat carries the sender's incarnation and a sequence number, so that a late or
+         duplicate one is ignored.
+Cost     n(n-1) messages per period.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996);
          Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -27,7 +27,7 @@ from playground.protocol.model import Link
 from playground.protocol.detector import Detector, Recovered, Seq, Sign, Suspect, Trust
 from playground.protocol.display import Pane, as_pairs, label_as
 
-NEVER: Sign = (0, 0)  # before every sign of life
+NEVER: Sign = (0, 0)  # older than every heartbeat
 
 
 # fmt: off
@@ -38,12 +38,12 @@ class Check(Timer,       label="check"):   of: Pid
 
 
 class Process(Detector):
-    """Sends heartbeats, and listens to the others."""
+    """A process that sends heartbeats and monitors the others."""
 
     others: tuple[Pid, ...]
     period: Instant
     timeout: Instant
-    delay: Instant  # the bounds that it builds on
+    delay: Instant  # the assumed bounds on delay and drift
     rho: Fraction
     incarnation: int = stable(0)
     seq: Seq = 0
@@ -51,26 +51,26 @@ class Process(Detector):
     suspected: frozenset[Pid] = frozenset()
 
     def start(self) -> None:
-        """Show that you are there, and expect the same of the others."""
+        """Send a first heartbeat, and start a timeout for every other process."""
         self.beat()
         for other in self.others:
             self.expect(other)
 
     def recover(self) -> None:
-        """A new life: its first beat is newer than the last one of the life before."""
+        """Start a new incarnation, whose heartbeats are newer than all earlier ones."""
         self.incarnation += 1
         self.start()
 
     @upon(Beat)
     def beat(self) -> None:
-        """Once in every period, a sign of life for everybody."""
+        """Send a heartbeat to all other processes, once per period."""
         self.seq += 1
         self.send(Heartbeat(self.incarnation, self.seq), to=self.others)
         self.set_timer(Beat(), after=self.period)
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """It is alive, and need not show it again for a while; but an old beat says nothing."""
+        """Trust the sender and restart its timeout, unless the heartbeat is stale."""
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if src in self.suspected:
@@ -86,7 +86,7 @@ class Process(Detector):
 
     @upon(Check)
     def suspect(self, of: Pid) -> None:
-        """It has been silent for too long."""
+        """Suspect a process whose timeout has expired."""
         self.suspected |= {of}
         self.output(Suspect(of))
 
@@ -108,20 +108,20 @@ def setup(
     rho: Fraction = Fraction(0),
     timeout: Instant = Instant(0),
 ) -> Nodes:
-    """Processes p1.. pn; the timeout is by default one more than the longest silence."""
+    """Processes p1.. pn; the default timeout is the longest gap between heartbeats plus one."""
     if n < 1 or period <= 0 or delay < 0 or not 0 <= rho < 1:
-        raise ValueError("heartbeats need a process, a period, and clocks that go on")
-    # Between two beats of the slowest clock, as the fastest one shows it.
+        raise ValueError("need n >= 1, period > 0, delay >= 0 and 0 <= rho < 1")
+    # The longest gap between heartbeats of the slowest clock, as measured by the fastest.
     silence = (period / (1 - rho) + delay) * (1 + rho)
     timeout = timeout or silence + 1
     if timeout <= silence:
-        raise ValueError(f"the timeout must be above {silence}, or the living are suspected")
+        raise ValueError(f"the timeout must be above {silence} to avoid false suspicions")
     p = pids("p", n)
     return [Process(q, tuple(o for o in p if o != q), period, timeout, delay, rho) for q in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """Known bounds on delays and clocks; anybody may crash, and come back."""
+    """Delays and clock drift have known bounds; any process may crash and recover."""
     p1 = nodes[0]
     assert isinstance(p1, Process)
     links: tuple[Link, ...] = ("duplicating", "reordering")
@@ -129,12 +129,12 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that somebody lives, by a beat that is newer than all real ones."""
+    """An attacker may forge a heartbeat that is newer than all genuine ones."""
     pairs = permutations([node.pid for node in nodes], 2)
     return [(src, dst, Heartbeat(0, 99)) for src, dst in pairs]
 

@@ -1,4 +1,4 @@
-"""Heartbeats gone wrong: slips that are easily made, each in the one rule that it bends."""
+"""Known bugs of the heartbeat detector; each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.detector import Seq
@@ -7,7 +7,7 @@ from protocols.detectors.heartbeat import Check, Heartbeat, Process
 
 @breaks("accuracy", search="--set n=2")
 class ShortTimeout(Process):
-    """It waits for one period, and forgets that a beat takes time to come."""
+    """The timeout is one period, and does not allow for the message delay."""
 
     def expect(self, who: Pid) -> None:
         self.set_timer(Check(who), after=self.period)
@@ -15,7 +15,7 @@ class ShortTimeout(Process):
 
 @breaks("accuracy", search="--set n=2 --crashes 1 --horizon 16")
 class SameLife(Process):
-    """It does not count its lives, so after a restart its beats are taken for old ones."""
+    """A restarted process keeps its incarnation number, so its heartbeats are discarded as stale."""
 
     def recover(self) -> None:
         self.start()
@@ -23,7 +23,7 @@ class SameLife(Process):
 
 @breaks("freshness", search="--set n=2 --duplicates 1 --crashes 1 --horizon 14")
 class AnyBeatCounts(Process):
-    """It takes any beat for a sign of life, however old: a copy brings the dead back."""
+    """Stale heartbeats are accepted, so a duplicate makes a crashed process appear alive."""
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:

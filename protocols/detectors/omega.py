@@ -1,18 +1,18 @@
-"""Omega: in the end everybody follows the same leader, who is up.
+"""Omega (Ω): eventual leader election, the weakest failure detector for consensus.
 
-Promise  After some time all processes that are up output the same leader for ever, and it is up.
-         Until then they may follow several leaders, or a dead one.  With a majority up, consensus
-         needs no more than that, and nothing weaker will do.
-Model    Partially synchronous.  From some time on, messages between those that are up are timely,
-         by a bound that nobody knows.  Links lose nothing; they may reorder and duplicate.  Nodes
-         crash and come back, but not for ever: at least one stays up.
-Why      In the end each process suspects exactly the others that are down, so all choose among the
-         same: the one that has restarted least often, and of several the first by name.  Restarts
-         come first: otherwise a process that crashes and comes back again and again could be leader
-         again and again.
-Roles    p1.. pn, all alike.  With mode "all" everybody sends heartbeats; with "beacon" only a
-         process that believes that it leads, and the others listen only to their leader.
-Cost     n(n-1) messages for each period; with mode "beacon" n-1, as soon as there is one leader.
+Promise  Eventually all running processes permanently output the same running leader. Until then
+         they may follow different leaders, or a crashed one. With a correct majority, this is
+         sufficient for consensus, and no weaker detector is.
+Model    Partially synchronous: after some time, messages between running processes arrive within an
+         unknown bound. Links may reorder and duplicate messages, but do not lose them. Nodes may
+         crash and recover, but at least one eventually stays up.
+Why      Eventually each process suspects exactly the crashed processes, so all choose from the same
+         set: the process with the fewest restarts, with ties broken by name. Restarts take
+         precedence, because otherwise a process that keeps crashing and recovering could keep
+         regaining the leadership.
+Roles    p1.. pn are identical. With mode "all", every process sends heartbeats. With "beacon", only
+         a process that considers itself the leader does, and the others monitor only their leader.
+Cost     n(n-1) messages per period; with mode "beacon" n-1, once there is a single leader.
 Source   Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996);
          Aguilera, Chen and Toueg, "Failure Detection and Consensus in the Crash-Recovery Model"
          (1998), for restarts; "Fault-Tolerant Distributed Services and Paxos" (lecture, INF346,
@@ -28,7 +28,7 @@ from playground.protocol import detector, pids, showpiece, stable, upon
 from playground.protocol.detector import Detector, Leader, Seq, Sign
 from playground.protocol.display import Pane, as_pairs, label_as
 
-NEVER: Sign = (0, 0)  # before every sign of life
+NEVER: Sign = (0, 0)  # older than every heartbeat
 
 
 # fmt: off
@@ -39,42 +39,45 @@ class Check(Timer,       label="check"):   of: Pid
 
 
 class Process(Detector):
-    """Sends heartbeats, listens to all others, and follows the best of those that it does not
-    suspect."""
+    """A process that sends heartbeats, monitors all others, and follows the best-ranked process
+    that it does not suspect.
+    """
 
     others: tuple[Pid, ...]
     period: Instant
-    timeout: Instant  # to begin with
+    timeout: Instant  # the initial timeout
     delta: Instant
     incarnation: int = stable(0)
     seq: Seq = 0
     last: Map[Pid, Sign] = Map()
-    timeouts: Map[Pid, Instant] = Map()  # of those to whom more was given
+    timeouts: Map[Pid, Instant] = Map()  # timeouts that have been increased
     suspected: frozenset[Pid] = frozenset()
     leader: Pid | None = None
 
     def start(self) -> None:
-        """At first take all for alive, and show that you are."""
+        """Initially trust all processes, choose a leader and send a first heartbeat."""
         self.elect()
         self.beat()
         for other in self.others:
             self.expect(other)
 
     def recover(self) -> None:
-        """Count the restart: it is a reason to follow somebody else."""
+        """Start a new incarnation. A higher restart count ranks this process lower."""
         self.incarnation += 1
         self.start()
 
     @upon(Beat)
     def beat(self) -> None:
-        """Once in every period, a sign of life for everybody."""
+        """Send a heartbeat to all other processes, once per period."""
         self.seq += 1
         self.send(Heartbeat(self.incarnation, self.seq), to=self.others)
         self.set_timer(Beat(), after=self.period)
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
-        """It is alive; if you thought otherwise, be more patient with it from now on."""
+        """Trust the sender of a new heartbeat, and increase its timeout if it was falsely
+        suspected.
+        """
         if (incarnation, seq) <= self.last.get(src, NEVER):
             return
         if incarnation > self.known(src):
@@ -94,19 +97,19 @@ class Process(Detector):
 
     @upon(Check)
     def suspect(self, of: Pid) -> None:
-        """It has been silent for longer than ever before: do not follow it any more."""
+        """Suspect a process whose timeout has expired, and recompute the leader."""
         self.suspected |= {of}
         self.elect()
 
     def elect(self) -> None:
-        """Follow the best of those that you do not suspect; never suspect yourself."""
+        """Follow the best-ranked process that is not suspected. A process never suspects itself."""
         best = min({self.pid, *self.others} - self.suspected, key=self.rank)
         if best != self.leader:
             self.leader = best
             self.output(Leader(best))
 
     def rank(self, who: Pid) -> tuple[int, Pid]:
-        """The fewest restarts are best; between equals, the first by name."""
+        """Return the sort key for leaders: the fewest restarts first, then by name."""
         return (self.incarnation if who == self.pid else self.known(who)), who
 
     def __pane__(self) -> Pane:
@@ -122,16 +125,18 @@ class Process(Detector):
 
 
 class Beacon(Process):
-    """Sends heartbeats as long as it leads, and otherwise listens only to its leader."""
+    """A process that sends heartbeats only while it is the leader, and otherwise monitors only its
+    leader.
+    """
 
     def start(self) -> None:
-        """At first take all for alive, so the best of them should lead."""
+        """Initially trust all processes, and follow the best-ranked one."""
         self.elect()
         self.beat()
 
     @upon(Beat)
     def beat(self) -> None:
-        """Once in every period, a sign of life of the leader."""
+        """If this process is the leader, send a heartbeat, once per period."""
         if self.leader == self.pid:
             self.seq += 1
             self.send(Heartbeat(self.incarnation, self.seq), to=self.others)
@@ -146,7 +151,7 @@ class Beacon(Process):
             self.expect(self.leader)
 
     def expect(self, who: Pid | None) -> None:
-        """Those that do not lead are silent anyway."""
+        """Start a timeout only for the leader, because the others send no heartbeats."""
         if who is not None and who == self.leader != self.pid:
             super().expect(who)
 
@@ -161,9 +166,9 @@ def setup(
     delta: Instant = Instant(5),
     mode: Literal["all", "beacon"] = "all",
 ) -> Nodes:
-    """Processes p1.. pn, of which all beat, or only the leader."""
+    """Processes p1.. pn; either all send heartbeats, or only the leader does."""
     if n < 1 or min(period, timeout, delta) <= 0:
-        raise ValueError("there must be a process, and period, timeout and delta must be above 0")
+        raise ValueError("n must be at least 1, and period, timeout and delta must be positive")
     p, role = pids("p", n), Process if mode == "all" else Beacon
     return [role(q, tuple(o for o in p if o != q), period, timeout, delta) for q in p]
 
@@ -174,12 +179,12 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that somebody lives, by a beat that is newer than all real ones."""
+    """An attacker may forge a heartbeat that is newer than all genuine ones."""
     pairs = permutations([node.pid for node in nodes], 2)
     return [(src, dst, Heartbeat(0, 99)) for src, dst in pairs]
 
@@ -187,10 +192,11 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 freshness = detector.freshness
 
 
-@always()
+@always(label="Fewest restarts")
 def fewest_restarts(system: System) -> Verdict:
-    """Nobody follows a process of which it knows more restarts than of another one that it does
-    not suspect."""
+    """Each process follows a leader with the fewest known restarts among the processes that it does
+    not suspect.
+    """
     for p in system.up(Process):
         restarts = {q: p.known(q) for q in p.others if q not in p.suspected}
         restarts[p.pid] = p.incarnation
@@ -199,9 +205,9 @@ def fewest_restarts(system: System) -> Verdict:
     return True
 
 
-@always()
+@always(label="Self-trust")
 def self_trust(system: System) -> Verdict:
-    """Nobody takes itself for dead: everybody knows without asking that it is alive."""
+    """No process suspects itself."""
     for p in system.up(Process):
         if p.pid in p.suspected:
             return Clash(f"{p.pid} suspects itself")
@@ -215,14 +221,15 @@ two_leaders = detector.two_leaders
 
 @showpiece(crashes=1)
 def succession(system: System) -> Verdict:
-    """The first leader has crashed, and all that are up follow the same other one."""
+    """The first leader has crashed, and all running processes follow the same successor."""
     up = system.up(Process)
     return bool(up) and system.all(Process)[0] not in up and leadership(system)
 
 
 @showpiece(crashes=1, recoveries=1)
 def deposed(system: System) -> Verdict:
-    """The first leader has come back, but no longer leads: it has restarted more often than another
-    process, which all follow now, and so does it."""
+    """The first leader has recovered, but is no longer the leader: all processes, including itself,
+    now follow one with fewer restarts.
+    """
     first = system.all(Process)[0]
     return first in system.up(Process) and leadership(system) and first.leader != first.pid

@@ -1,4 +1,4 @@
-"""Omega gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of Omega; each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.detector import Seq
@@ -7,7 +7,7 @@ from protocols.detectors.omega import Heartbeat, Process
 
 @breaks("fewest_restarts", search="--crashes 1")
 class FirstByName(Process):
-    """It follows the first by name, however often that one has restarted."""
+    """The leader is chosen by name alone, however often it has restarted."""
 
     def rank(self, who: Pid) -> tuple[int, Pid]:
         return 0, who
@@ -15,8 +15,7 @@ class FirstByName(Process):
 
 @breaks("freshness", search="--set n=2 --duplicates 1 --crashes 1 --horizon 14")
 class AnyBeatCounts(Process):
-    """It takes any beat for a sign of life, however old: a copy makes a dead process leader
-    again."""
+    """Stale heartbeats are accepted, so a duplicate makes a crashed process the leader again."""
 
     @upon(Heartbeat)
     def hear(self, src: Pid, incarnation: int, seq: Seq) -> None:
@@ -26,8 +25,9 @@ class AnyBeatCounts(Process):
 
 @breaks("self_trust", search="--set n=2")
 class AsksItself(Process):
-    """It waits for signs of life from itself as well.  As it sends itself none, it takes itself for
-    dead, and follows another that does the same.  Then nobody ever leads."""
+    """A process also monitors itself. It sends itself no heartbeats, so it suspects itself and
+    follows another process, which does the same. No process ever becomes the leader.
+    """
 
     def start(self) -> None:
         super().start()

@@ -1,15 +1,15 @@
-"""Ping and acknowledge: a process that leaves some pings in a row unanswered is dead.
+"""Ping-ack: a failure detector that suspects a process after unanswered pings.
 
-Promise  Complete and accurate, as heartbeats are, for twice the messages.  It is worth it if you
-         ask only now and then, or only those that you need.
-Model    Synchronous.  A message takes at most `delay`, none is lost, nodes do at once what is due,
-         and clocks go at the rate 1.  Messages may be reordered and duplicated.  Nodes crash and
-         come back.
-Why      A ping and its answer take at most 2 * delay.  If the period is longer than that, every
-         process that is alive has answered before the next ping is sent.
-Roles    p1.. pn, all alike.  `Next` is when to ask next.  An answer names its ping, so that
-         an old one is no sign of life.
-Cost     2n(n-1) messages for each period, 2 delays.
+Promise  Complete and accurate, like heartbeats, for twice as many messages. It pays off if
+         processes are probed only occasionally, or only when they are needed.
+Model    Synchronous. A message takes at most `delay`, none is lost, nodes take due steps
+         immediately, and clocks do not drift. Messages may be reordered and duplicated. Nodes may
+         crash and recover.
+Why      A ping and its reply take at most 2 * delay. If the period is longer than that, every
+         running process replies before the next ping is sent.
+Roles    p1.. pn are identical. `Next` triggers the next ping. A reply identifies its ping, so that
+         a stale one is ignored.
+Cost     2n(n-1) messages per period, and 2 delays.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Chandra
          and Toueg (1996) for completeness and accuracy.
 """
@@ -29,16 +29,16 @@ class Next(Timer,   label="ping"): pass
 
 
 class Process(Detector):
-    """Asks, answers, and counts what is not answered."""
+    """A process that pings the others, replies to their pings, and counts missing replies."""
 
     others: tuple[Pid, ...]
     period: Instant
     retries: int
-    delay: Instant  # the bound that it builds on
+    delay: Instant  # the assumed bound on delays
     incarnation: int = stable(0)
     k: Seq = 0
-    answered: Map[Pid, Seq] = Map()  # the last ping of this life that each has answered
-    missed: Map[Pid, int] = Map()  # pings in a row that each has left unanswered so far
+    answered: Map[Pid, Seq] = Map()  # the last ping of this incarnation that each has answered
+    missed: Map[Pid, int] = Map()  # consecutive pings that each has not answered yet
     last: Map[Pid, Sign] = Map()
     suspected: frozenset[Pid] = frozenset()
 
@@ -46,13 +46,13 @@ class Process(Detector):
         self.ask()
 
     def recover(self) -> None:
-        """A new life: answers to the pings of the life before are none to those of this one."""
+        """Start a new incarnation, so that replies to earlier pings are ignored."""
         self.incarnation += 1
         self.start()
 
     @upon(Next)
     def ask(self) -> None:
-        """Suspect those that have left too many pings unanswered, and ask everybody again."""
+        """Suspect the processes that have missed too many pings, and ping all of them again."""
         for other in self.others:
             self.count(other)
         self.k += 1
@@ -70,12 +70,12 @@ class Process(Detector):
 
     @upon(Ping)
     def answer(self, src: Pid, k: Sign) -> None:
-        """Yes, I am here."""
+        """Reply to a ping."""
         self.send(Pong(k, self.incarnation), to=src)
 
     @upon(Pong)
     def hear(self, src: Pid, k: Sign, incarnation: int) -> None:
-        """It is alive; but an answer that is overtaken by a newer one says nothing."""
+        """Trust the sender, unless the reply is stale."""
         life, number = k
         if life != self.incarnation or number <= self.answered.get(src, 0):
             return
@@ -102,17 +102,17 @@ label_as(Pong, "#{k[1]} · incarnation {incarnation}")
 def setup(
     n: int = 3, period: Instant = Instant(10), delay: Instant = Instant(2), retries: int = 1
 ) -> Nodes:
-    """Processes p1.. pn, which suspect whoever leaves so many pings unanswered in a row."""
+    """Processes p1.. pn, which suspect a process after `retries` consecutive unanswered pings."""
     if n < 1 or retries < 1 or delay < 0:
-        raise ValueError("there must be a process, and retries must be at least 1")
+        raise ValueError("n and retries must be at least 1, and delay must not be negative")
     if period * retries <= 2 * delay:
-        raise ValueError(f"period * retries must be above {2 * delay}, or the living are suspected")
+        raise ValueError(f"period * retries must be above {2 * delay} to avoid false suspicions")
     p = pids("p", n)
     return [Process(q, tuple(o for o in p if o != q), period, retries, delay) for q in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """A known bound on delays; anybody may crash, and come back."""
+    """Delays have a known bound; any process may crash and recover."""
     p1 = nodes[0]
     assert isinstance(p1, Process)
     links: tuple[Link, ...] = ("duplicating", "reordering")
@@ -120,7 +120,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 

@@ -1,16 +1,16 @@
-"""Recovery notices: "I was gone for a while, but now I'm back."
+"""Recovery notices: a failure detector that is accurate but not complete.
 
-Promise  Accurate: nobody is said to have been down who was not.  Not complete: if a process never
-         returns, nobody ever hears of its crash.
-Model    Asynchronous: a message may take any time, and silence means nothing.  Links lose nothing;
-         they may reorder and duplicate.  Nodes crash and come back with what they wrote to disk.
-Why      A higher incarnation proves that there was a crash, and nothing else does.  Nothing is
-         concluded from silence, so no slow message can mislead anybody; but for the same reason
-         nobody knows about those that stay silent for good.  You can't wait for ever, though: a
-         system that has to go on needs a detector that may be wrong.
-Roles    p1.. pn, all alike.  Whoever hears the notice first passes it on once, as its sender may
-         have crashed before it had told everybody.
-Cost     (n-1)^2 messages for each recovery, 1 delay; nothing as long as nobody crashes.
+Promise  Accurate: a process is reported to have crashed only if it did. Not complete: the crash of
+         a process that never recovers is never detected.
+Model    Asynchronous: delays are unbounded, so silence carries no information. Links may reorder
+         and duplicate messages, but do not lose them. Nodes may crash, and recover with their
+         stable storage.
+Why      Only a higher incarnation number proves a crash. The detector concludes nothing from
+         silence, so a slow message cannot mislead it; for the same reason it never detects a
+         permanent crash. A system that cannot wait forever needs a detector that may be wrong.
+Roles    p1.. pn are identical. A recovering process announces its new incarnation. Each receiver
+         relays the notice once, because the sender may crash before reaching all processes.
+Cost     (n-1)^2 messages and 1 delay per recovery; none as long as no process crashes.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Chandra
          and Toueg (1996) for completeness and accuracy.
 """
@@ -30,21 +30,20 @@ class BackAgain(Message, label="IAMBACK"): who: Pid; incarnation: int
 
 
 class Process(Detector):
-    """Says when it comes back, and tells others that others came back."""
+    """A process that announces its own recoveries and relays those of others."""
 
     others: tuple[Pid, ...]
     incarnation: int = stable(0)
-    last: Map[Pid, Sign] = Map()  # the incarnation of each that was heard of
+    last: Map[Pid, Sign] = Map()  # the latest known incarnation of each process
 
     def recover(self) -> None:
-        """Count the restart, and tell everybody: they will never know more of the crash than
-        this."""
+        """Start a new incarnation and announce it. This is the only evidence of the crash."""
         self.incarnation += 1
         self.send(BackAgain(self.pid, self.incarnation), to=self.others)
 
     @upon(BackAgain)
     def report(self, src: Pid, who: Pid, incarnation: int) -> None:
-        """A new incarnation proves that there was a crash; pass the news on, once."""
+        """Report a new incarnation, which proves a crash, and relay the notice once."""
         if who == self.pid or incarnation <= self.known(who):
             return
         self.last |= {who: (incarnation, 0)}
@@ -63,13 +62,13 @@ label_as(BackAgain, "{who} · incarnation {incarnation}")
 def setup(n: int = 3) -> Nodes:
     """Processes p1.. pn."""
     if n < 1:
-        raise ValueError("there must be a process")
+        raise ValueError("n must be at least 1")
     p = pids("p", n)
     return [Process(q, tuple(o for o in p if o != q)) for q in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """Nothing is known of delays; anybody may crash, and come back."""
+    """Delays are unbounded; any process may crash and recover."""
     return Model(
         timing="timed",
         links=("duplicating", "reordering"),
@@ -79,12 +78,12 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Nothing has to be asked of a detector."""
+    """A failure detector needs no requests."""
     return []
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """What a stranger may say: that somebody was away."""
+    """An attacker may forge a recovery notice."""
     pairs = permutations([node.pid for node in nodes], 2)
     return [(src, dst, BackAgain(src, 9)) for src, dst in pairs]
 
@@ -95,7 +94,7 @@ completeness = detector.completeness
 
 @showpiece(crashes=1, recoveries=1)
 def back_again(system: System) -> Verdict:
-    """A process was away and is back, and all others know it: the news is the proof."""
+    """A process has crashed and recovered, and its notice has proved this to all others."""
     up = system.up(Process)
     return any(
         p.incarnation and all(q.known(p.pid) == p.incarnation for q in up if q != p) for p in up
@@ -104,5 +103,5 @@ def back_again(system: System) -> Verdict:
 
 @showpiece(crashes=1)
 def unnoticed(system: System) -> Verdict:
-    """A process has crashed, and as long as it stays away nobody will ever know."""
+    """A process has crashed, and no other will detect this unless it recovers."""
     return len(system.up(Process)) < len(system.all(Process))

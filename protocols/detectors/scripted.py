@@ -1,16 +1,15 @@
-"""The scripted oracle: a failure detector that believes what the user makes it believe.
+"""Scripted oracle: a failure detector whose output you control.
 
-Promise  None.  You are the detector: `suspect p1 p2`, `trust p1 p2` and `leader * p1` say what each
-         process believes.  So you can confront whatever is built on a detector with what it has to
-         bear: two leaders, none, or a dead one; suspicions that are wrong, or never come.
-Model    Asynchronous, and since nothing is ever sent, links may do what they like.  Processes
-         crash.
-Why      A protocol above may rely only on what a detector promises.  As long as what you say is
-         complete and accurate, you might as well be a perfect detector: no protocol can tell that
-         there is a user behind it.
-Roles    p1.. pn each hold their own opinions, which may differ.  `finish` makes you tell the truth:
-         those that are down are suspected, and those that are up are not.  A leader on whom all
-         agree stays, if it is up; otherwise the first that is up leads.
+Promise  None. You are the detector: `suspect p1 p2`, `trust p1 p2` and `leader * p1` set each
+         process's output. You can therefore confront a protocol with everything that it must
+         tolerate from its detector: two leaders, none, or a crashed one; false suspicions, or
+         missing ones.
+Model    Asynchronous. No messages are sent, so the links do not matter. Processes may crash.
+Why      A protocol may rely only on the specification of its detector. As long as your outputs are
+         complete and accurate, no protocol can distinguish you from a perfect detector.
+Roles    p1.. pn each have their own output, and the outputs may differ. `finish` makes the oracle
+         correct: exactly the crashed processes are suspected. A running leader that all processes
+         follow stays the leader; otherwise the first running process becomes the leader.
 Cost     No messages.
 Source   Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems" (1996);
          Chandra, Hadzilacos and Toueg, "The Weakest Failure Detector for Solving Consensus" (1996),
@@ -25,26 +24,26 @@ from playground.protocol.display import Pane
 
 
 class Process(Detector):
-    """Holds the opinions that it is told to hold."""
+    """A process whose suspicions and leader are set by the user."""
 
     incarnation: int = stable(0)
     suspected: frozenset[Pid] = frozenset()
     leader: Pid | None = None
 
     def recover(self) -> None:
-        """It has forgotten its opinions, and counts its restarts."""
+        """Start a new incarnation, with no suspicions and no leader."""
         self.incarnation += 1
 
     @upon(Accuse)
     def suspect(self, who: Pid) -> None:
-        """Take it for dead."""
+        """Suspect a process."""
         if who not in self.suspected:
             self.suspected |= {who}
             self.output(Suspect(who))
 
     @upon(Clear)
     def trust(self, who: Pid) -> None:
-        """Think better of it."""
+        """Stop suspecting a process."""
         if who in self.suspected:
             self.suspected -= {who}
             self.output(Trust(who))
@@ -66,17 +65,17 @@ class Process(Detector):
 def setup(n: int = 3) -> Nodes:
     """Processes p1.. pn."""
     if n < 1:
-        raise ValueError("there must be a process that can be told something")
+        raise ValueError("n must be at least 1")
     return [Process(pid) for pid in pids("p", n)]
 
 
 def model(nodes: Nodes) -> Model:
-    """Anybody may crash, and come back."""
+    """Any process may crash and recover."""
     return Model(links=("lossy", "duplicating", "reordering"), crashes=len(nodes))
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Everybody follows p1."""
+    """Every process follows p1."""
     return [(node.pid, Appoint("p1")) for node in nodes]
 
 
@@ -90,5 +89,5 @@ two_leaders = detector.two_leaders.asking(("p1", Appoint("p1")), ("p2", Appoint(
 
 @showpiece(("p1", Accuse("p2")))
 def mistaken(system: System) -> Verdict:
-    """The oracle is wrong: somebody suspects a process that is up."""
+    """A false suspicion: some process suspects a running process."""
     return not eventual_accuracy(system)

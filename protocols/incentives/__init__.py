@@ -1,1 +1,1 @@
-"""Incentives: who keeps to a protocol, and why.  See rational_actors."""
+"""Incentives: why self-interested nodes follow a protocol, or do not. See rational_actors."""

@@ -1,21 +1,24 @@
-"""Rational actors: they keep to a protocol as long as nothing else pays better.
+"""Rational actors: free riding, tit for tat and audits among selfish nodes (BAR).
 
-n actors have news for each other.  To send an update costs its sender c, and an update is worth b
-to its receiver.  Everybody is better off if all send.  But each would save c by not sending.
+n actors have updates for each other. An update costs its sender c, and is worth b to its receiver.
+All are better off if all send, but each would save c by not sending. A rational actor follows the
+protocol only as long as no deviation pays better.
 
-Promise  RA.L1: if all are faithful, every update reaches everybody.  RA.S1: an honest actor is
-         never fined.  Whether it pays to be faithful depends on the rules.
-Model    Rounds; signed messages (`sig`).  In each round the actors meet in pairs, so that in n-1
-         rounds, a cycle, each meets each.  One of them may lie.  The others are rational: they may
-         have a plan of their own, and `ask p2 Deviate plan=selfish` gives p2 one.
-Plans    `faithful`: send.  `selfish`: never send what costs something.  `quitter`: faithful until
-         the last cycle, after which nobody can pay it back any more.
-Rules    `none`: send, and hope.  `balanced`: who gave nothing last time gets nothing.  `audit`: one
-         update of `every` is checked.  An empty one with its author's signature is a proof, and
-         costs a deposit D.  A missing one proves nothing: perhaps the receiver hides it.
-Payoffs  `simulate --set rules=balanced --vary p1=faithful,selfish,quitter` is a table of best
-         responses: what each plan brings p1 while the others stay faithful.  With b = 3, c = 1,
-         D = 3 and two cycles of four actors:
+Promise  RA.L1: if all actors are faithful, every update reaches every actor. RA.S1: an honest actor
+         is never fined. Whether it pays to be faithful depends on the rules.
+Model    Synchronous rounds; signed messages (`sig`). In each round the actors meet in pairs, so
+         that every pair meets once in a cycle of n-1 rounds. One actor may be Byzantine. The others
+         are rational and may follow their own strategy (`plan`): `ask p2 Deviate plan=selfish` sets
+         p2's.
+Plans    `faithful`: always send. `selfish`: never send anything that has a cost. `quitter`:
+         faithful until the last cycle, after which no partner can retaliate.
+Rules    `none`: no enforcement. `balanced`: tit for tat; a partner that sent nothing last time gets
+         nothing. `audit`: one update in `every` is checked. An empty one with its author's
+         signature is a proof of misbehavior, and forfeits a deposit D. A missing one proves
+         nothing, because the receiver may be hiding it.
+Payoffs  `simulate --set rules=balanced --vary p1=faithful,selfish,quitter` prints a table of best
+         responses: p1's payoff for each plan while the others stay faithful. With b = 3, c = 1, D =
+         3 and two cycles of four actors:
 
              rules                faithful  selfish  quitter
              none                 12        18       15
@@ -23,11 +26,12 @@ Payoffs  `simulate --set rules=balanced --vary p1=faithful,selfish,quitter` is a
              audit, every = 2     12        9        9
              audit, every = 4     12        15       12
 
-Lesson   Without rules it pays to be selfish; and if all are, nobody gets anything.  With a memory
-         it pays to be faithful as long as one meets again.  The last exchange is always lost,
-         unless nobody knows that it is the last, and another one follows with a probability above
-         c/b.  With audits it pays if D / every > c.  All that helps against the selfish, who can be
-         predicted, and not against those who harm themselves to harm others.
+Lesson   Without rules it pays to be selfish; if all are, no actor receives anything. With tit for
+         tat it pays to be faithful as long as the partners meet again. Defecting in the last
+         exchange always pays, unless no actor knows which is the last, and another follows with a
+         probability above c/b. With audits it pays to be faithful if D / every > c. Incentives work
+         against selfish actors, which are predictable, but not against those that accept a loss to
+         harm others.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Aiyer,
          Alvisi, Clement, Dahlin, Martin and Porth, "BAR Fault Tolerance for Cooperative Services"
          (2005).
@@ -60,15 +64,15 @@ class Actor(Role):
     rounds: int
     rules: Rules
     every: int
-    b: int  # what an update is worth to its receiver
-    c: int  # what it costs its sender
-    D: int  # the deposit that a cheat loses
+    b: int  # the benefit of an update to its receiver
+    c: int  # the cost of an update to its sender
+    D: int  # the deposit that a cheater forfeits
     plan: Plan = from_setup()
-    r: int = 0  # the round that goes on
-    paid: int = 0  # for so many updates that it has sent
-    got: Map[int, Pid] = Map()  # from whom, in each round
-    useful: frozenset[int] = frozenset()  # the rounds in which it got something new
-    cheats: frozenset[Pid] = frozenset()  # who gave nothing last time
+    r: int = 0  # the current round
+    paid: int = 0  # number of nonempty updates sent
+    got: Map[int, Pid] = Map()  # the sender of each round's update
+    useful: frozenset[int] = frozenset()  # the rounds in which it received a nonempty update
+    cheats: frozenset[Pid] = frozenset()  # partners that sent nothing last time
 
     @upon(Deviate)
     def deviate(self, plan: Plan) -> None:
@@ -76,7 +80,7 @@ class Actor(Role):
 
     @upon(Tick)
     def meet(self) -> None:
-        """Remember how the last exchange went, and begin the next one."""
+        """Record whether the last partner sent an update, and start the next exchange."""
         if self.r:
             last = {self.partner()}
             self.cheats = self.cheats - last if self.r in self.got else self.cheats | last
@@ -86,7 +90,7 @@ class Actor(Role):
                 self.give()
 
     def give(self) -> None:
-        """An empty update costs nothing, and is better than none where somebody takes notice."""
+        """Send an update if faithful. Otherwise, under audits, send an empty one, which is free."""
         if self.is_faithful():
             self.paid += 1
             self.send(Update(self.r, empty=False), to=self.partner())
@@ -99,7 +103,7 @@ class Actor(Role):
 
     @upon(Update)
     def take(self, src: Pid, r: int, empty: bool) -> None:
-        """Take an update of this round, and show an empty one to a third actor, if you look."""
+        """Accept this round's update. In an audited round, report an empty one to a third actor."""
         if src == self.partner() and r == self.r and r not in self.got:
             self.got |= {r: src}
             if not empty:
@@ -110,15 +114,15 @@ class Actor(Role):
 
     @upon(Complaint)
     def judge(self, src: Pid, proof: Signed[Update]) -> None:
-        """The signature convicts whoever has sent it."""
+        """Fine the signer if the update in the complaint is empty."""
         if proof.body.empty:
             self.output(Fined(proof.by, proof.body.r))
 
     def partner(self) -> Pid:
-        """Whom it meets in this round: each other one once in a cycle."""
+        """Return this round's partner. Every pair of actors meets once per cycle."""
         n, me = len(self.actors), self.actors.index(self.pid)
         k = self.r % (n - 1)
-        alone = k * (n // 2) % (n - 1)  # who would meet itself meets the last one
+        alone = k * (n // 2) % (n - 1)  # the actor paired with itself meets the last one
         if me == n - 1:
             return self.actors[alone]
         return self.actors[n - 1 if me == alone else (k - me) % (n - 1)]
@@ -148,7 +152,7 @@ def setup(
     p1: Plan = "faithful",
     others: Plan = "faithful",
 ) -> Nodes:
-    """Actors p1 to pn that all meet each other `cycles` times, and the plans of p1 and the rest."""
+    """Actors p1 to pn, every pair of which meets `cycles` times, and the plans of p1 and the rest."""
     if min(b, c, D) < 0:
         raise ValueError("b, c and D must not be negative")
     if n < 4 or n % 2 or cycles < 1 or every < 1:
@@ -164,7 +168,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """They begin by themselves."""
+    """The actors need no requests."""
     return []
 
 
@@ -173,7 +177,7 @@ updates = sent(Update)
 
 
 def payoffs(system: System) -> dict[Pid, int]:
-    """What each actor has gained by now."""
+    """Return each actor's payoff so far."""
     fined = [who for who, _ in {(f.who, f.r) for _, f in system.seen(fines)}]
     return {
         a.pid: a.b * len(a.useful) - a.c * a.paid - a.D * fined.count(a.pid)
@@ -181,9 +185,9 @@ def payoffs(system: System) -> dict[Pid, int]:
     }
 
 
-@always("RA.S1", sees=[fines, updates])
+@always("RA.S1", sees=[fines, updates], label="No false accusation")
 def guilty(system: System) -> Verdict:
-    """Only those are fined who have sent an empty update."""
+    """An honest actor is fined only if it has sent an empty update."""
     cheated = {(pid, update.r) for pid, update in system.seen(updates) if update.empty}
     for judge, (who, r) in sorted(system.seen(fines), key=repr):
         if (who, r) not in cheated and who in {a.pid for a in system.correct(Actor)}:
@@ -191,9 +195,9 @@ def guilty(system: System) -> Verdict:
     return True
 
 
-@eventually("RA.L1", lasting=False)
+@eventually("RA.L1", lasting=False, label="Complete dissemination")
 def spread(system: System) -> Verdict:
-    """Every update has reached everybody: all that have met have given each other something."""
+    """Every update has been delivered: each honest actor received a nonempty update in every round."""
     return all(len(actor.useful) == actor.rounds for actor in system.correct(Actor))
 
 
@@ -202,19 +206,19 @@ spread = spread.unless("crash", "traitor")
 
 @measure(sees=[fines])
 def payoff_of_p1(system: System) -> int:
-    """What p1 has gained."""
+    """The payoff of p1."""
     return payoffs(system)["p1"]
 
 
 @measure(sees=[fines])
 def payoff_of_all(system: System) -> int:
-    """What all have gained together."""
+    """The sum of all payoffs."""
     return sum(payoffs(system).values())
 
 
 @picture(sees=[fines])
 def accounts(system: System) -> Table:
-    """What each actor has paid for and got, and what it has gained by now."""
+    """The updates that each actor has sent and received, and its payoff so far."""
     gained = payoffs(system)
     best = max(gained.values())
     loyal = {actor.pid for actor in system.correct(Actor)}

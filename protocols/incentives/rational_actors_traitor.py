@@ -1,10 +1,10 @@
-"""Actors that no incentive can reach."""
+"""Byzantine actors, which do not respond to incentives."""
 
 from protocols.incentives.rational_actors import Actor
 
 
 class Spiteful(Actor):
-    """It gives nothing to anybody, though it would gain more by sharing."""
+    """The actor never sends an update, although it would gain more by sharing."""
 
     def give(self) -> None:
-        """It would rather have no news than share its own."""
+        """Send nothing, even at the price of receiving nothing."""

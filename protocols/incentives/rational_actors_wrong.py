@@ -1,4 +1,4 @@
-"""Incentives gone wrong."""
+"""Known bugs of the incentive rules."""
 
 from playground.protocol import Pid, Signed, breaks, upon
 from protocols.incentives.rational_actors import Actor, Complaint, Fined, Update
@@ -6,7 +6,7 @@ from protocols.incentives.rational_actors import Actor, Complaint, Fined, Update
 
 @breaks("RA.S1", search="ra_slander --until 2")
 class BelievesComplaints(Actor):
-    """It fines whoever is complained about, and does not look at the proof."""
+    """An actor fines the accused without checking the proof in the complaint."""
 
     @upon(Complaint)
     def judge(self, src: Pid, proof: Signed[Update]) -> None:

@@ -1,5 +1,6 @@
-"""The network below: what it does to messages, and what can be done about that.
+"""The network: links, reliable transport, routing and buffering.
 
-First links as they are, then a reliable_transport over them. In a topology not everybody has a link
-to everybody, and routing has to avoid deadlocks. In buffers, a discipline decides who waits.
+First raw links, then a reliable_transport over them. In a topology not every pair of nodes has a
+link, and routing has to avoid deadlock. In buffers, a queueing discipline determines which packets
+wait.
 """

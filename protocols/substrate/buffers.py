@@ -1,17 +1,17 @@
-"""Buffers: packets queue in a switch, and its discipline decides who has to wait.
+"""Buffers: queueing disciplines and credit-based flow control in a switch.
 
-Senders reach receivers through one switch.  A receiver takes one packet at a time, so a slow one
-makes packets queue.  A sender whose buffer is full is blocked until the switch grants it a credit.
+Senders reach receivers through one switch. A receiver accepts one packet at a time, so a slow one
+makes packets queue. A sender whose buffer is full blocks until the switch grants it a credit.
 
 Promise  Every packet arrives, in order, and no buffer overflows.
-Rules    fifo         one queue for all: a packet for a busy receiver holds up everybody behind it
+Rules    fifo         one shared queue: a packet for a busy receiver blocks all packets behind it
                       (head-of-line blocking)
-         priority     a queue for each sender, and s1 goes before s2, which may starve
-         round_robin  a queue for each sender, and they take turns at each receiver
-Why      With a queue of its own, a sender is held up only by its own packets and by rivals for the
-         same receiver.  Taking turns bounds the latter: each rival gets ahead at most once.
-Model    Asynchronous; links keep their order and lose nothing.  Nobody fails.
-Cost     4 messages for each packet: two hops, a credit, and the receiver's READY.
+         priority     a queue per sender; s1 takes precedence over s2, which may starve
+         round_robin  a queue per sender; the senders take turns at each receiver
+Why      With its own queue, a sender is delayed only by its own packets and by competitors for the
+         same receiver. Round robin bounds the latter: each competitor overtakes it at most once.
+Model    Asynchronous; links are reliable and FIFO. No node fails.
+Cost     4 messages per packet: two hops, a credit, and the receiver's READY.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
 
@@ -37,7 +37,7 @@ class Ready(Message,  label="READY"):  pass
 
 
 class Sender(Role):
-    """Sends as long as its buffer in the switch has room."""
+    """A sender that transmits as long as it has credits for its buffer in the switch."""
 
     receivers: tuple[Pid, ...]
     credits: int = from_setup()
@@ -45,7 +45,7 @@ class Sender(Role):
 
     @upon(Transmit)
     def transmit(self, to: Pid, body: Any) -> None:
-        """Only receivers can be reached."""
+        """Queue a packet for a receiver, and send it if a credit is available."""
         if to in self.receivers:
             self.blocked += (Packet(self.pid, to, body),)
             self.go_on()
@@ -69,15 +69,15 @@ class Sender(Role):
 
 
 class Switch(Role):
-    """Passes a packet on as soon as its discipline allows."""
+    """A switch that forwards each packet as soon as its queueing discipline allows."""
 
     discipline: Discipline
     room: int
     senders: tuple[Pid, ...]
-    queue: tuple[Packet, ...] = ()  # of all senders, in the order of arrival
+    queue: tuple[Packet, ...] = ()  # packets of all senders, in arrival order
     busy: frozenset[Pid] = frozenset()
-    served: Map[Pid, Pid] = Map()  # whose turn it was last, at each receiver
-    overtaken: Map[Pid, int] = Map()  # how often the first packet of each sender was
+    served: Map[Pid, Pid] = Map()  # the sender served last at each receiver
+    overtaken: Map[Pid, int] = Map()  # how often each sender's first packet was overtaken
 
     @upon(Packet)
     def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:
@@ -95,7 +95,7 @@ class Switch(Role):
             self.pass_on(min(ready, key=self.rank))
 
     def heads(self) -> list[Packet]:
-        """The first packet of each sender, the oldest first."""
+        """Return the first packet of each sender, oldest first."""
         first: dict[Pid, Packet] = {}
         for packet in self.queue:
             first.setdefault(packet.sender, packet)
@@ -105,7 +105,9 @@ class Switch(Role):
         return self.heads()[:1] if self.discipline == "fifo" else self.heads()
 
     def rank(self, packet: Packet) -> int:
-        """The lowest goes first.  Round robin counts from the sender after the last one served."""
+        """Return the packet's rank; the lowest goes first. Round robin starts after the sender
+        served last.
+        """
         place, last = self.senders.index(packet.sender), self.served.get(packet.to)
         if self.discipline == "round_robin" and last:
             return (place - self.senders.index(last) - 1) % len(self.senders)
@@ -130,7 +132,7 @@ class Switch(Role):
 
 
 class Receiver(Role):
-    """Takes one packet at a time."""
+    """A receiver that accepts one packet at a time."""
 
     @upon(Packet)
     def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:
@@ -144,16 +146,16 @@ label_as(Packet, "{body} · {sender} to {to}")
 def setup(
     discipline: Discipline = "round_robin", senders: int = 2, receivers: int = 2, room: int = 2
 ) -> Nodes:
-    """The switch sw holds `room` packets of each sender s1.. for the receivers r1.."""
+    """The switch sw buffers `room` packets per sender s1.. for the receivers r1.."""
     if min(senders, receivers, room) < 1:
-        raise ValueError("a switch needs a sender, a receiver, and room for a packet")
+        raise ValueError("senders, receivers and room must each be at least 1")
     s, r = pids("s", senders), pids("r", receivers)
     switch = Switch(SWITCH, discipline, room, s)
     return [*(Sender(pid, r, room) for pid in s), switch, *map(Receiver, r)]
 
 
 def model(nodes: Nodes) -> Model:
-    """Only round robin promises both: no blocking by others, and no starvation."""
+    """Only round robin prevents both head-of-line blocking and starvation."""
     [discipline] = [node.discipline for node in nodes if isinstance(node, Switch)]
     gives_up = {"fifo": ("no_blocking",), "priority": ("fair",)}.get(discipline, ())
     return Model(links=("fifo",), recovery=False, gives_up=gives_up)
@@ -173,16 +175,16 @@ in_order = transports.in_order.known_as(
 delivered = transports.delivered
 
 
-@always(needs=TRUST | {"no duplication", "crash bound"})
+@always(needs=TRUST | {"no duplication", "crash bound"}, label="No buffer overflow")
 def no_overflow(system: System) -> Verdict:
-    """The switch never holds more packets of a sender than it has room for."""
+    """The switch never holds more of a sender's packets than that sender's buffer capacity."""
     [switch] = system.all(Switch)
     held = [packet.sender for packet in switch.queue]
     over = [pid for pid in switch.senders if held.count(pid) > switch.room]
     return not over or Clash(f"the buffer of {over[0]} overflows")
 
 
-@always()
+@always(label="No head-of-line blocking")
 def no_blocking(system: System) -> Verdict:
     """The first packet of a sender never waits while its receiver is free."""
     [switch] = system.all(Switch)
@@ -190,7 +192,7 @@ def no_blocking(system: System) -> Verdict:
     return not stuck or Clash(f"{stuck[0].body} waits, though {stuck[0].to} is free")
 
 
-@always()
+@always(label="Bounded waiting")
 def fair(system: System) -> Verdict:
     """The first packet of a sender is overtaken at most as often as there are other senders."""
     [switch] = system.all(Switch)
@@ -202,7 +204,7 @@ def fair(system: System) -> Verdict:
 
 @picture(sees=[transports.handed])
 def buffers(system: System) -> Network:
-    """What the switch holds of each sender, the oldest first, and which receivers are busy."""
+    """Each sender's packets in the switch, oldest first, and the receivers that are busy."""
     [switch] = system.all(Switch)
     stuck = {packet.sender for packet in switch.heads() if packet.to not in switch.busy}
     arrows = [Arrow(SWITCH, r.pid, "busy" * (r.pid in switch.busy)) for r in system.all(Receiver)]

@@ -1,4 +1,4 @@
-"""Buffers gone wrong."""
+"""Known bugs of the switch and its senders."""
 
 from playground.protocol import breaks
 from protocols.substrate.buffers import Packet, Sender, Switch
@@ -6,7 +6,7 @@ from protocols.substrate.buffers import Packet, Sender, Switch
 
 @breaks("no_overflow", search="--timers 0 --set room=1")
 class IgnoresCredits(Sender):
-    """It sends whether or not its buffer has room."""
+    """A sender ignores its credits, and sends even when its buffer is full."""
 
     def may_send(self) -> bool:
         return True
@@ -14,7 +14,7 @@ class IgnoresCredits(Sender):
 
 @breaks("fair", search="--timers 0")
 class StartsOver(Switch):
-    """Every round begins with the first sender again, which makes round robin a priority."""
+    """The switch always starts with the first sender, which turns round robin into strict priority."""
 
     def rank(self, packet: Packet) -> int:
         return self.senders.index(packet.sender)

@@ -1,18 +1,18 @@
-"""Links: what a network does to messages, before any protocol does something about it.
+"""Links: message loss, duplication, reordering and partitions on a raw network.
 
-Promise  What arrives was sent.  Whether it arrives once, in order, or at all depends on the links
-         that you choose.
-Links    By default they are reliable, and as slow as they like, so that a later message may
-         overtake an earlier one.  With fifo it may not.  With loss they may lose messages, and with
-         duplication deliver them twice.  Protocols that say "lossy, duplicating, reordering" bear
-         all of this, as on the Internet.
-         With a capacity a link that is full takes nothing more: its sender has to wait.  With a
-         delay there are clocks, and no message takes longer.
-Cuts     A partition holds messages up until it is healed, as a network does that keeps looking for
-         a way: then it is nothing but a long delay.  With partitions=drop they are lost.
-Use      Lose, copy or delay messages, and see which promise breaks, and whether that is inside the
-         model.
-Model    Asynchronous; nobody crashes, nobody lies.
+Promise  Every message that arrives was sent. Whether it arrives once, in order, or at all depends
+         on the links that you choose.
+Links    By default links are reliable, with unbounded delays, so a later message may overtake an
+         earlier one. With fifo it may not. With loss they may lose messages, and with duplication
+         deliver them twice. Protocols whose model says "lossy, duplicating, reordering" tolerate
+         all of this, as they must on the Internet.
+         With a capacity, a full link accepts no more messages, and its sender has to wait. With a
+         delay, the model is timed, and no message takes longer than that.
+Cuts     A partition holds messages until it heals, like a network that keeps retrying: it is then
+         just a long delay. With partitions=drop the messages are lost.
+Use      Drop, duplicate or delay messages, and see which property is violated, and whether the
+         model allows that fault.
+Model    Asynchronous; no crashes or Byzantine faults.
 Cost     1 message and 1 delay.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -34,12 +34,12 @@ class Text(Message): body: str
 
 
 class Node(Role):
-    """Sends what it is told to, and tells what arrives."""
+    """A node that sends messages on request, and outputs those that arrive."""
 
     links: tuple[Link, ...]
     partitions: Literal["hold", "drop"]
-    capacity: int  # how many messages a link holds; 0: any number
-    delay: Instant  # how long a message may take; 0: as long as it likes
+    capacity: int  # messages that a link can hold; 0 means unlimited
+    delay: Instant  # the maximum message delay; 0 means unbounded
     inbox: tuple[str, ...] = ()
 
     @upon(Transmit)
@@ -64,9 +64,9 @@ def setup(
     capacity: int = 0,
     delay: Instant = Instant(0),
 ) -> Nodes:
-    """n nodes p1.., each linked with each other, and what their links may do."""
+    """n fully connected nodes p1.., and the faults that their links allow."""
     if n < 2 or capacity < 0 or delay < 0:
-        raise ValueError("a link needs two ends, and has no less than no room and no delay")
+        raise ValueError("n must be at least 2, and capacity and delay must not be negative")
     may: dict[Link, bool] = {
         "lossy": loss, "duplicating": duplication, "reordering": not fifo, "fifo": fifo,
     }  # fmt: skip
@@ -81,22 +81,22 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Two messages, one after the other, if the link has room for both."""
+    """Send two messages in sequence, if the link's capacity allows both."""
     return [("p1", Transmit("p2", body)) for body in ("a", "b")[: model(nodes).capacity]]
 
 
-@always(sees=[handed])
+@always(sees=[handed], label="No creation")
 def no_creation(system: System) -> Verdict:
-    """Only what was sent arrives."""
+    """Every message that arrives was sent."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         if strange := sorted({*map(str, arrived)} - {*map(str, sent)}):
             return Clash(f"{dst} got {strange[0]} from {src}, which never sent it")
     return True
 
 
-@always(sees=[handed], needs=TRUST | {"no duplication"})
+@always(sees=[handed], needs=TRUST | {"no duplication"}, label="No duplication")
 def at_most_once(system: System) -> Verdict:
-    """Nothing arrives more often than it was sent."""
+    """No message arrives more often than it was sent."""
     for (src, dst), (sent, arrived) in sorted(streams(system).items()):
         if more := Counter(map(str, arrived)) - Counter(map(str, sent)):
             return Clash(f"{dst} got {min(more)} from {src} more often than it was sent")

@@ -1,23 +1,25 @@
-"""Reliable transport: everything arrives once and in order, over links that do neither, as in TCP.
+"""Reliable transport: exactly-once, in-order delivery over unreliable links, as in TCP.
 
-Promise  Each node gets exactly what another one has sent to it, in its order and without a gap; and
-         in the end all of it.
-Model    Asynchronous.  Links lose, duplicate and reorder messages.  No timing is assumed: loss,
-         copies and order can be mended without it.  Both ends stay up.  Nobody lies.
-How      The sender numbers what it sends, and repeats it until it is acknowledged.  The receiver
-         delivers the next number only, and says which one it expects.  It says so of old ones, too,
-         since its last acknowledgement may be lost.
-Window   So many may be on their way at once.  With 1 this is stop-and-wait; with more, go-back-n:
-         what comes too early is dropped, and sent again.  `selective` keeps it instead.
-Numbers  With numbers=S they begin again at 0 after S-1.  With S=2 and a window of 1 this is the
-         alternating-bit protocol.  An old copy then looks like a new message, so links must not
-         make copies, nor change the order.
-Crashes  A node that comes back is a new incarnation, whose number is on disk.  Each message names
-         the incarnations of both ends, so that nothing of an old connection counts in the new one.
-         What was on its way then may have arrived or not: the sender is told so, and nobody can
-         know more, as with two generals.
-Use      It carries other protocols: `app: Role = layer(over="net")`.
-Cost     2 messages and 1 delay for each message.
+Promise  Each node delivers exactly the messages that another sent to it, in order and without gaps,
+         and eventually delivers all of them.
+Model    Asynchronous. Links lose, duplicate and reorder messages; masking these faults needs no
+         timing assumption. Both endpoints stay up. No Byzantine faults.
+How      The sender gives each message a sequence number, and retransmits it until it is
+         acknowledged. The receiver delivers only the next number, and replies with the number that
+         it expects. It also acknowledges old messages, since its last acknowledgment may have been
+         lost.
+Window   The sliding window limits the number of unacknowledged messages. A window of 1 is
+         stop-and-wait; a larger one is go-back-n, in which out-of-order messages are dropped and
+         retransmitted. `selective` buffers them instead.
+Numbers  With numbers=S, sequence numbers wrap around to 0 after S-1. With S=2 and a window of 1
+         this is the alternating-bit protocol. An old duplicate then looks like a new message, so
+         links must neither duplicate nor reorder.
+Crashes  A node that recovers starts a new incarnation, whose number is on disk. Each message
+         carries the incarnations of both endpoints, so that messages of an old connection are
+         rejected in a new one. Messages in flight during the crash may or may not have arrived. The
+         sender is notified of this, and no protocol can do better, as in the two generals problem.
+Use      It can carry other protocols: `app: Role = layer(over="net")`.
+Cost     2 messages and 1 delay per message.
 Source   Bartlett, Scantlebury and Wilkinson, "A Note on Reliable Full-Duplex Transmission over
          Half-Duplex Links" (1969); Cerf and Kahn, "A Protocol for Packet Network
          Intercommunication" (1974); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
@@ -47,33 +49,33 @@ class Unsure(Output):               to: Pid; bodies: tuple[Any, ...]
 
 
 class Endpoint(Role):
-    """One end of the connections with all other nodes."""
+    """The local endpoint of the connections to all other nodes."""
 
     window: int
-    numbers: int  # 0: as many as it takes
+    numbers: int  # size of the sequence number space; 0 means unbounded
     selective: bool
     patience: Instant
     incarnation: Incarnation = stable(0)
-    incarnations: Map[Pid, Incarnation] = Map()  # of the others, as far as it knows
-    first: Map[Pid, int] = Map()  # so many are acknowledged
-    queue: Map[Pid, tuple[Any, ...]] = Map()  # and these are not
-    expected: Map[Pid, int] = Map()  # so many have arrived
+    incarnations: Map[Pid, Incarnation] = Map()  # the latest known incarnation of each peer
+    first: Map[Pid, int] = Map()  # number of acknowledged messages
+    queue: Map[Pid, tuple[Any, ...]] = Map()  # unacknowledged messages
+    expected: Map[Pid, int] = Map()  # number of delivered messages
     early: Map[tuple[Pid, int], Any] = Map()
 
     def recover(self) -> None:
-        """Whatever still comes for the last incarnation is not for this one."""
+        """Start a new incarnation, so that messages for the previous one are rejected."""
         self.incarnation += 1
 
     # ---- the sender
 
     @upon(Transmit)
     def transmit(self, to: Pid, body: Any) -> None:
-        """Send it now, if there is room in the window."""
+        """Queue the message, and send it now if the window has room."""
         self.queue |= {to: (*self.queue.get(to, ()), body)}
         self.pass_on(to, len(self.queue[to]) - 1)
 
     def pass_on(self, to: Pid, start: int) -> None:
-        """Send what is in the window, but for the first `start` of them."""
+        """Send the messages in the window, except for the first `start`."""
         queue = self.queue.get(to, ())
         for i in range(start, min(len(queue), self.window)):
             seq = self.numbered(self.first.get(to, 0) + i)
@@ -89,7 +91,7 @@ class Endpoint(Role):
 
     @upon(Ack)
     def slide(self, src: Pid, mine: Incarnation, yours: Incarnation, next: Seq) -> None:
-        """All before `next` has arrived: move the window on."""
+        """Slide the window: the cumulative acknowledgment covers all messages before `next`."""
         first, queue = self.first.get(src, 0), self.queue.get(src, ())
         done = self.ahead(next, first)
         if self.connected(src, mine, yours) and 0 < done <= min(len(queue), self.window):
@@ -99,7 +101,7 @@ class Endpoint(Role):
 
     @upon(Reset)
     def begin_anew(self, src: Pid, mine: Incarnation, yours: Incarnation) -> None:
-        """The other end has been away, and knows nothing of this connection."""
+        """Reset the connection, because the peer has restarted and lost its state."""
         if yours == self.incarnation and mine > self.incarnations.get(src, 0):
             self.meet(src, mine)
 
@@ -107,7 +109,7 @@ class Endpoint(Role):
 
     @upon(Data)
     def take(self, src: Pid, mine: Incarnation, yours: Incarnation, seq: Seq, body: Any) -> None:
-        """Deliver the next one, and what it has kept of those behind it."""
+        """Deliver the expected message and any buffered successors, and acknowledge them."""
         if mine > self.incarnations.get(src, 0):
             self.meet(src, mine)
         if yours != self.incarnation:
@@ -133,15 +135,16 @@ class Endpoint(Role):
         return n % self.numbers if self.numbers else n
 
     def ahead(self, seq: Seq, n: int) -> int:
-        """How far a number is ahead of the n-th message."""
+        """Return how far a sequence number is ahead of the n-th message."""
         return (seq - n) % self.numbers if self.numbers else seq - n
 
     def connected(self, other: Pid, theirs: Incarnation, mine: Incarnation) -> bool:
         return (theirs, mine) == (self.incarnations.get(other, 0), self.incarnation)
 
     def meet(self, other: Pid, incarnation: Incarnation) -> None:
-        """The other end is a new incarnation: both directions begin again at number 0.  What was on
-        its way is not sent again, as the last one may have got it."""
+        """Restart both directions at number 0 for a new incarnation of the peer. Messages that were
+        in flight are not resent, because the previous incarnation may have delivered them.
+        """
         queue = self.queue.get(other, ())
         self.incarnations |= {other: incarnation}
         self.first, self.expected = self.first | {other: 0}, self.expected | {other: 0}
@@ -174,18 +177,17 @@ def setup(
     selective: bool = False,
     patience: Instant = Instant(4),
 ) -> Nodes:
-    """Nodes p1.. pn; `patience` is how long one waits for an acknowledgement, where there is
-    time."""
+    """Nodes p1.. pn; `patience` is the retransmission timeout in a timed model."""
     if numbers < 0 or patience < 0:
         raise ValueError("numbers and patience must not be negative")
     least = 2 * window if selective else window + 1
     if n < 2 or window < 1 or 0 < numbers < least:
-        raise ValueError(f"it takes 2 ends and a window, and for this one at least {least} numbers")
+        raise ValueError(f"need n >= 2, window >= 1 and, for this window, at least {least} numbers")
     return [Endpoint(pid, window, numbers, selective, patience) for pid in pids("p", n)]
 
 
 def model(nodes: Nodes) -> Model:
-    """Numbers that come again need links on which nothing old turns up."""
+    """Sequence numbers that wrap around need links that neither duplicate nor reorder."""
     again = any(node.numbers for node in nodes if isinstance(node, Endpoint))
     return Model(
         links=("lossy", "fifo") if again else ("lossy", "duplicating", "reordering"),

@@ -1,4 +1,4 @@
-"""Reliable transport gone wrong: every shortcut here has been in a real implementation."""
+"""Known bugs of reliable transport; each has occurred in a real implementation."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from protocols.substrate.reliable_transport import Data, Endpoint, Incarnation, 
 
 @breaks("RT.S2", "RT.S3", search="--timers 1")
 class TakesAll(Endpoint):
-    """The receiver believes that nothing comes twice.  But what was late has been sent again."""
+    """The receiver does not filter duplicates, so a retransmitted message is delivered twice."""
 
     @upon(Data)
     def take(self, src: Pid, mine: Incarnation, yours: Incarnation, seq: Seq, body: Any) -> None:
@@ -20,8 +20,9 @@ class TakesAll(Endpoint):
 
 @breaks("delivered", search="--set window=1 --drops 1")
 class AcksOnce(Endpoint):
-    """The receiver says nothing to what it has already got.  If its acknowledgement is lost, the
-    sender repeats the same message for ever."""
+    """The receiver does not acknowledge duplicates. If an acknowledgment is lost, the sender
+    retransmits the same message forever.
+    """
 
     @upon(Data)
     def take(self, src: Pid, mine: Incarnation, yours: Incarnation, seq: Seq, body: Any) -> None:
@@ -31,8 +32,9 @@ class AcksOnce(Endpoint):
 
 @breaks("delivered", search="rt_restart_no_incarnation --until 2")
 class NoIncarnation(Endpoint):
-    """A sender that comes back begins again at number 0, under its old name.  The receiver takes
-    that for old copies: it acknowledges them and throws them away."""
+    """A restarted sender begins again at number 0, in the same incarnation. The receiver mistakes
+    its messages for duplicates: it acknowledges and discards them.
+    """
 
     def recover(self) -> None:
-        """Nothing tells this incarnation from the last one."""
+        """Keep the incarnation number of the previous run."""

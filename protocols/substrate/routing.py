@@ -1,25 +1,25 @@
-"""Routing: links with little room fill up, and may wait for each other for ever.
+"""Routing: deadlock in networks with finite buffers, and how to avoid it.
 
-A node takes a packet only if there is room on the link by which that goes on.  If all links of a
-ring are full, and each packet wants to go on, then nothing moves any more: a **deadlock**, though
-nobody has failed.
+A node accepts a packet only if the next link on the packet's route has buffer space. If all links
+of a ring are full, and every packet needs the next link, nothing moves: a **deadlock**, although no
+node has failed.
 
-Promise  Every packet arrives, in order.  With rule "ring" or "any_order" there may be a deadlock.
-Rules    ring       clockwise round a ring
-         dateline   the same, but who passes from the last node to the first continues on a second
-                    lane, with room of its own
-         e_cube     through a hypercube, where two nodes are neighbours if their numbers differ in
-                    one bit: correct the lowest wrong bit first
-         any_order  the same, but each node has its own idea of which bit comes first
-Why      A link waits for the next link on the way of its first packet.  So if the links can be
-         numbered such that every way leads upwards, there is no circle in which they could wait.
-         The dateline cuts the ring open.  With e_cube no packet goes from a higher bit to a lower
-         one.
-Model    Asynchronous; links keep their order, lose nothing, and hold `room` packets of each lane.
-         Nobody fails.  With a dateline, one lane has to be able to overtake the other, so links
-         keep no order, and packets arrive in order only with room=1.
-Cost     One message for each hop: k places clockwise in a ring, and as many as there are wrong bits
-         in a hypercube.
+Promise  Every packet arrives, in order. With rule "ring" or "any_order" a deadlock is possible.
+Rules    ring       clockwise around a ring
+         dateline   clockwise, but a packet that passes from the last node to the first continues
+                    on a second lane (a virtual channel) with its own buffer
+         e_cube     through a hypercube, where two nodes are neighbors if their numbers differ in
+                    one bit: correct the lowest differing bit first (dimension-order routing)
+         any_order  through a hypercube, but nodes correct the bits in different orders
+Why      A link waits for the next link on the route of its first packet. If the links can be
+         numbered so that every route uses them in increasing order, no cycle of waiting links can
+         form. The dateline breaks the cycle of the ring. With e_cube no packet goes from a higher
+         bit to a lower one.
+Model    Asynchronous; links are reliable and FIFO, and hold `room` packets per lane. No node fails.
+         With a dateline, one lane must be able to overtake the other, so links are not FIFO, and
+         packets arrive in order only with room=1.
+Cost     One message per hop: the clockwise distance in a ring, and the number of differing bits in
+         a hypercube.
 Source   Dally and Seitz, "Deadlock-free message routing in multiprocessor interconnection networks"
          (1987); Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -41,12 +41,12 @@ Lane = tuple[Edge, type[Message]]
 
 # fmt: off
 class Packet(Message):  sender: Pid; to: Pid; body: Any
-class Crossed(Packet):  """On the lane of those that have passed the dateline."""
+class Crossed(Packet):  """A packet on the second lane, after passing the dateline."""
 # fmt: on
 
 
 class Router(Role):
-    """Delivers what is for it, and passes on all else."""
+    """A router that delivers packets addressed to it, and forwards all others."""
 
     rule: Rule
     room: int
@@ -72,7 +72,7 @@ class Router(Role):
             self.send(self.on_lane(packet, near), to=near)
 
     def next_hop(self, to: Pid) -> Pid:
-        """The neighbour that is next on the way there."""
+        """Return the next neighbor on the route to the destination."""
         here, there = self.all.index(self.pid), self.all.index(to)
         if self.rule in ("ring", "dateline"):
             return self.all[(here + 1) % len(self.all)]
@@ -81,7 +81,7 @@ class Router(Role):
         return self.all[here ^ wrong[-1 if self.rule == "any_order" and odd else 0]]
 
     def on_lane(self, packet: Packet, near: Pid) -> Packet:
-        """The packet as it goes on to that neighbour."""
+        """Return the packet on the lane that it uses toward this neighbor."""
         if self.rule == "dateline" and near == self.all[0]:
             return Crossed(*packet)
         return packet
@@ -91,11 +91,11 @@ label_as(Packet, "{body} · {sender} to {to}")
 
 
 def setup(rule: Rule = "dateline", n: int = 4, room: int = 1) -> Nodes:
-    """Nodes p1 to pn; each link holds `room` packets of each lane."""
+    """Nodes p1 to pn; each link holds `room` packets per lane."""
     if n < 2 or room < 1:
-        raise ValueError("there must be two nodes at least, and room for a packet")
+        raise ValueError("n must be at least 2, and room at least 1")
     if rule in ("e_cube", "any_order"):
-        hypercube(pids("p", n))  # which refuses other sizes
+        hypercube(pids("p", n))  # raises unless n is a power of two
     return [Router(pid, rule, room, pids("p", n)) for pid in pids("p", n)]
 
 
@@ -104,19 +104,19 @@ def graph_of(rule: Rule, p: Sequence[Pid]) -> Graph:
 
 
 def model(nodes: Nodes) -> Model:
-    """Links with little room, in a ring or a hypercube."""
+    """Links have a finite capacity, and form a ring or a hypercube."""
     p = [node.pid for node in nodes]
     [(rule, room)] = {(node.rule, node.room) for node in nodes if isinstance(node, Router)}
     graph = graph_of(rule, p)
     gives_up = ("no_deadlock", "delivered") if rule in ("ring", "any_order") else ()
-    if rule == "dateline":  # in one queue for both lanes, a packet would wait for the other lane
+    if rule == "dateline":  # with one FIFO queue, a lane could block the other
         unordered = ("in_order",) if room > 1 else ()
         return Model(recovery=False, capacity=room, graph=graph, gives_up=unordered)
     return Model(links=("fifo",), recovery=False, capacity=room, graph=graph, gives_up=gives_up)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Each node sends something to the one on the other side."""
+    """Each node sends a packet to the opposite node."""
     p, n = [node.pid for node in nodes], len(nodes)
     [rule] = {node.rule for node in nodes if isinstance(node, Router)}
     round_a_ring = rule in ("ring", "dateline")
@@ -130,7 +130,7 @@ delivered = transports.delivered
 
 
 def queues(system: System) -> dict[Lane, list[Packet]]:
-    """What each link holds."""
+    """Return the packets on each lane of each link."""
     held: dict[Lane, list[Packet]] = {}
     for src, dst, packet in system.in_flight(packets):
         held.setdefault(((src, dst), type(packet)), []).append(packet)
@@ -138,7 +138,7 @@ def queues(system: System) -> dict[Lane, list[Packet]]:
 
 
 def waiting(system: System) -> dict[Lane, Lane]:
-    """The full links, each with the one that its first packet waits for."""
+    """Return the wait-for graph: each full link, and the full link that its first packet needs."""
     routers = {router.pid: router for router in system.all(Router)}
     room = next(iter(routers.values())).room
     full = {lane: queue[0] for lane, queue in queues(system).items() if len(queue) == room}
@@ -151,16 +151,16 @@ def waiting(system: System) -> dict[Lane, Lane]:
     return {lane: wanted for lane, wanted in waits.items() if wanted in full}
 
 
-@always(sees=[packets])
+@always(sees=[packets], label="Deadlock freedom")
 def no_deadlock(system: System) -> Verdict:
-    """No links wait for each other in a circle."""
+    """There is no cycle of links that wait for each other."""
     circle = [f"{src}>{dst}" for (src, dst), _ in cycle(waiting(system))]
     return not circle or Clash(" waits for ".join([*circle, circle[0]]))
 
 
 @picture(sees=[packets, transports.handed])
 def buffers(system: System) -> Network:
-    """The buffer of each link, with the destination of each packet; _ is a free place."""
+    """The buffer of each link, with the destination of each packet; _ is a free slot."""
     router, waits = system.all(Router)[0], waiting(system)
     circle = cycle(waits)
     arrows = []
@@ -179,5 +179,5 @@ def buffers(system: System) -> Network:
 
 @showpiece(sees=[packets])
 def jam(system: System) -> Verdict:
-    """A packet has to wait, since the next link on its way is full."""
+    """A packet has to wait, because the next link on its route is full."""
     return bool(waiting(system))

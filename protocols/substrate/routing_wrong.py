@@ -1,4 +1,4 @@
-"""Routing gone wrong."""
+"""Known bugs of routing."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from protocols.substrate.routing import Packet, Router
 
 @breaks("no_deadlock", search="--timers 0")
 class NoDateline(Router):
-    """Packets stay on their lane when they pass the dateline, so the ring is closed again."""
+    """Packets stay on their lane when they pass the dateline, so the cycle of links remains."""
 
     def on_lane(self, packet: Packet, near: Pid) -> Packet:
         return packet
@@ -17,7 +17,7 @@ class NoDateline(Router):
 
 @breaks("in_order", search="--timers 0")
 class Curious(Router):
-    """It delivers what is for others, too."""
+    """A router also delivers packets that are addressed to other nodes."""
 
     @upon(Packet)
     def take(self, src: Pid, sender: Pid, to: Pid, body: Any) -> None:

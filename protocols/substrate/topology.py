@@ -1,24 +1,22 @@
-"""Topology: messages find their way through a network that is a graph.
+"""Topology: shortest-path and link-state routing in rings, meshes, trees and hypercubes.
 
-Promise  A packet takes a shortest way.  If a link breaks, packets go round it as soon as the news
-         has come to all; until then some may be sent to and fro.
-How      Each node knows the graph, and sends a packet to the neighbour that is next on a shortest
-         way.  A node that finds one of its links broken tells its neighbours, which tell theirs
-         (as in OSPF).  A packet has only so many hops, so that none goes round for ever while nodes
-         disagree about the graph.
-Shapes   complete   everybody has a link to everybody, as in a cloud: 1 hop
-         star       all go by the hub: at most 2 hops, and no way at all if it fails
-         ring       at most n/2 hops, and a second way if a link breaks; one_way has neither
+Promise  A packet follows a shortest path. If a link fails, packets are routed around it once all
+         nodes have learned of the failure; until then some may bounce back and forth.
+How      Each node knows the graph, and forwards a packet to the next neighbor on a shortest path. A
+         node that detects a failed link floods the update to its neighbors, as in OSPF. A packet
+         has a hop limit, so that it cannot loop forever while nodes disagree about the graph.
+Shapes   complete   every pair of nodes has a link, as in a cloud: 1 hop
+         star       all paths use the hub: at most 2 hops, and no path at all if it fails
+         ring       at most n/2 hops, and a second path if a link fails; one_way has neither
          line       up to n-1 hops
-         mesh       rows and columns, as square as n allows: as many hops as there are steps
-         torus      the same, but the ends of each row and column have a link, too
-         tree       up to where the branches meet, and down again; no second way anywhere
-         hypercube  as many hops as bits in which the numbers of two nodes differ
-Model    Asynchronous; links lose nothing, and nobody crashes.  A link that breaks leaves the model:
-         a packet may use up its hops before the news has come round.
-Cost     One message for each hop.  If a link holds one flit of a packet in each unit of time, a
-         packet of L flits takes h*L units for h hops if each node stores it before it sends it on,
-         and h+L-1 if it sends on what it has (cut-through).
+         mesh       rows and columns, as square as n allows: the Manhattan distance in hops
+         torus      a mesh in which the ends of each row and column are also linked
+         tree       up to the common ancestor and down again; no redundant paths
+         hypercube  one hop for each bit in which the numbers of two nodes differ
+Model    Asynchronous; links do not lose messages, and no node crashes. A link failure is outside
+         the model: a packet may reach its hop limit before all nodes have learned of the failure.
+Cost     One message per hop. If a link carries one flit per time unit, a packet of L flits takes
+         h*L units for h hops with store-and-forward switching, and h+L-1 with cut-through.
 Source   Chase, "Distributed Systems, Failures, and Consensus" (lecture, Duke University); Moy, OSPF
          Version 2 (RFC 2328).
 """
@@ -50,7 +48,7 @@ SHAPES: dict[Shape, Callable[[Sequence[Pid]], Graph]] = {
 }
 
 FLITS = 8
-"""The length of a packet, for the two latencies."""
+"""The packet length, in flits, that the two latency measures assume."""
 
 
 # fmt: off
@@ -63,7 +61,7 @@ class Unreachable(Output):  to: Pid; body: Any
 
 @no_reply
 class Unplug(Input, leaves="reliable links"):
-    """The link to this neighbour is broken."""
+    """The link to this neighbor has failed."""
 
     near: Pid
 
@@ -78,14 +76,14 @@ class Router(Role):
 
     @upon(Packet)
     def take(self, src: Pid, sender: Pid, to: Pid, hops: int, body: Any) -> None:
-        """For this node, or for another one."""
+        """Deliver a packet that is addressed to this node, and forward any other."""
         if to == self.pid:
             self.output(Arrived(sender, body))
         else:
             self.pass_on(Packet(sender, to, hops, body))
 
     def pass_on(self, packet: Packet) -> None:
-        """One hop further on a shortest way, as far as this node knows."""
+        """Forward the packet one hop along a shortest path, according to this node's graph."""
         ahead = way(without(self.graph, self.broken), self.pid, packet.to)
         if ahead and packet.hops < len(self.graph):
             on = Packet(packet.sender, packet.to, packet.hops + 1, packet.body)
@@ -102,7 +100,7 @@ class Router(Role):
         self.learn(links)
 
     def learn(self, links: frozenset[Edge]) -> None:
-        """News goes on to all neighbours; what is known already does not."""
+        """Record failed links, and flood them to all neighbors if they are new."""
         if not links <= self.broken:
             self.broken |= links
             near = without(self.graph, self.broken)[self.pid]
@@ -118,10 +116,11 @@ label_as(Unreachable, "{to} · {body}")
 
 
 def setup(shape: Shape = "ring", n: int = 5) -> Nodes:
-    """Nodes p1 to pn; p1 is the hub of a star, or the root of a tree.  A hypercube has 2, 4, 8, ..
-    of them."""
+    """Nodes p1 to pn; p1 is the hub of a star, or the root of a tree. For a hypercube, n is a power
+    of two.
+    """
     if n < 2:
-        raise ValueError("a network has two nodes at least")
+        raise ValueError("n must be at least 2")
     p = pids("p", n)
     return [Router(pid, SHAPES[shape](p)) for pid in p]
 
@@ -133,7 +132,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """The first node sends something to each other one."""
+    """The first node sends a packet to every other node."""
     first, *others = [node.pid for node in nodes]
     return [(first, Transmit(pid, f"to {pid}")) for pid in others]
 
@@ -143,9 +142,9 @@ genuine = transports.genuine.known_as(needs=TRUST | {"no duplication"})
 delivered = transports.delivered
 
 
-@always(sees=[packets])
+@always(sees=[packets], label="Shortest path")
 def no_detour(system: System) -> Verdict:
-    """While no link is known to be broken, packets take shortest ways only."""
+    """While no link is known to have failed, packets follow only shortest paths."""
     routers = system.all(Router)
     graph = routers[0].graph
     if any(router.broken for router in routers):
@@ -153,12 +152,12 @@ def no_detour(system: System) -> Verdict:
     for _, near, (sender, to, hops, _) in system.in_flight(packets):
         ahead, whole = way(graph, near, to), way(graph, sender, to)
         if ahead is None or whole is None or hops + len(ahead) > len(whole):
-            return Clash(f"the packet from {sender} to {to} makes a detour by {near}")
+            return Clash(f"the packet from {sender} to {to} makes a detour through {near}")
     return True
 
 
 def hops(system: System) -> Iterator[int]:
-    """How far it was, for each packet that has arrived."""
+    """Yield the shortest-path length of each packet that has arrived."""
     graph = system.all(Router)[0].graph
     for pid, event in system.told(handed):
         if isinstance(event, Arrived):
@@ -167,19 +166,19 @@ def hops(system: System) -> Iterator[int]:
 
 @measure(sees=[handed])
 def store_and_forward(system: System) -> list[int]:
-    """The latency of each packet, if every node takes all of it before it sends it on."""
+    """The latency of each packet if every node receives all of it before forwarding it."""
     return [h * FLITS for h in hops(system)]
 
 
 @measure(sees=[handed])
 def cut_through(system: System) -> list[int]:
-    """The latency of each packet, if every node sends on at once what it has."""
+    """The latency of each packet if every node forwards each flit as soon as it arrives."""
     return [h + FLITS - 1 for h in hops(system)]
 
 
 @picture(sees=[packets, handed])
 def links(system: System) -> Network:
-    """The packets on each link, and the links that some node knows to be broken."""
+    """The packets on each link, and the links that some node knows to have failed."""
     routers = system.all(Router)
     graph = routers[0].graph
     broken = sorted({(a, b) for r in routers for a, b in r.broken if b in graph.get(a, ())})

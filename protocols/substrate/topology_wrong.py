@@ -1,4 +1,4 @@
-"""Topology gone wrong."""
+"""Known bugs of shortest-path routing."""
 
 from playground.protocol import breaks
 from protocols.substrate.topology import Packet, Router
@@ -6,7 +6,7 @@ from protocols.substrate.topology import Packet, Router
 
 @breaks("no_detour", search="--timers 0")
 class NextNeighbour(Router):
-    """It sends everything to its first neighbour, which will know."""
+    """A router forwards every packet to its first neighbor, regardless of the destination."""
 
     def pass_on(self, packet: Packet) -> None:
         on = Packet(packet.sender, packet.to, packet.hops + 1, packet.body)
@@ -15,7 +15,7 @@ class NextNeighbour(Router):
 
 @breaks("genuine", search="--timers 0")
 class Floods(Router):
-    """It sends a packet to all its neighbours, so that it surely arrives: more than once."""
+    """A router floods each packet to all its neighbors, so the packet arrives more than once."""
 
     def pass_on(self, packet: Packet) -> None:
         on = Packet(packet.sender, packet.to, packet.hops + 1, packet.body)

@@ -1,15 +1,15 @@
-"""BG from C: the commander tells everybody its order, and then all agree on what they were told.
+"""BG from C: Byzantine generals (Byzantine broadcast) from consensus.
 
-Promise  IC1 and IC2 of the Byzantine generals: all loyal lieutenants decide the same, and if the
-         commander is loyal, what it ordered.
-Model    That of the inner protocol, `synchronous/c_from_ic` by default.  If generals only crash, it
+Promise  IC1 and IC2 of the Byzantine generals: all loyal lieutenants decide the same value, and if
+         the commander is loyal, they decide its order.
+Model    That of the inner protocol, `synchronous/c_from_ic` by default. If generals only crash, it
          may be `synchronous/flood_set`.
-Steps    Round 1: the commander sends its order to all.  From round 2 on, all generals run C,
-         and each proposes what it was told, or RETREAT if it was told nothing.
-Why      IC1 is C1.  If the commander is loyal, all loyal generals propose its order, and C2 says
-         that they decide it.
-Trap     The lecture lets the subordinates alone run C.  But then n-1 generals face the same
-         m traitors: with n = 4, three would have to bear one.  `subordinates_only` shows that.
+Steps    Round 1: the commander sends its order to all. From round 2 on, all generals run consensus
+         (C). Each proposes the order that it received, or RETREAT if it received none.
+Why      IC1 follows from agreement (C1). If the commander is loyal, all loyal generals propose its
+         order, and by unanimity (C2) they decide it.
+Trap     In the lecture only the subordinates run C. But then n-1 generals face the same m traitors:
+         with n = 4, three would have to tolerate one. `subordinates_only` shows this.
 Cost     n-1 messages and one round more than the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
@@ -35,14 +35,14 @@ class Order(Message, label="ORDER"): value: Value
 
 class General(Role):
     generals: tuple[Pid, ...]  # the commander first
-    process: Role | None  # its part in C, if it has one
+    process: Role | None  # its role in consensus, if it takes part
     c: Map[int, Role] = layers(lambda self, _: self.process)
     told: Value = RETREAT
-    r: int = 0  # the round that goes on; 2 for all later ones
+    r: int = 0  # the current round; stays at 2 from then on
 
     @upon(Tick)
     def tick(self) -> None:
-        """C begins in the second round, so that everybody knows the order by then."""
+        """Count rounds. Consensus starts in round 2, after the order has arrived."""
         if self.r < 2:
             self.r += 1
             if self.r == 1:
@@ -71,7 +71,7 @@ class Commander(General, byzantine.Commander):
         self.told = value
 
     def begin(self) -> None:
-        """Do what you order, and take part in C for the others' sake."""
+        """Send the order and decide it, and take part in consensus to help the lieutenants agree."""
         self.send(Order(self.told), to=self.generals[1:])
         self.output(Decided(self.told))
         if self.process is not None:
@@ -79,11 +79,11 @@ class Commander(General, byzantine.Commander):
 
     @upon(consensus.Decided, of="c")
     def decide(self, _: int, value: str) -> None:
-        """It has decided already."""
+        """Ignore the result of consensus: the commander has already decided."""
 
 
 class Lieutenant(General, byzantine.Lieutenant):
-    """It proposes what it was told."""
+    """A lieutenant that proposes the order it received."""
 
 
 def setup(
@@ -92,12 +92,12 @@ def setup(
     c: Layers = Layers("synchronous/c_from_ic"),
     subordinates_only: bool = False,
 ) -> Nodes:
-    """The commander p1 and lieutenants p2 to pn, prepared for m traitors."""
+    """The commander p1 and lieutenants p2 to pn, configured to tolerate m traitors."""
     return generals(subordinates(tuple(c), m) if subordinates_only else c, tuple(c))
 
 
 def subordinates(p: tuple[Pid, ...], m: int) -> Mapping[Pid, Role]:
-    """C among all but the first."""
+    """Return the consensus roles of all generals except the commander."""
     bg = {node.pid: node for node in om.setup(len(p) - 1, m)}
     inner = processes({node.pid: node for node in ic_from_bg.generals(bg)})
     names = dict(zip([node.pid for node in inner], p[1:], strict=True))
@@ -113,8 +113,7 @@ def generals(c: Mapping[Pid, Role], p: tuple[Pid, ...]) -> list[General]:
 
 
 def model(nodes: Nodes) -> Model:
-    """What the inner protocol assumes comes on top.  Without the commander there is a general less
-    in it."""
+    """The inner protocol adds its own assumptions. Without the commander it has one general fewer."""
     idle = any(node.process is None for node in nodes if isinstance(node, General))
     bearable = (len(nodes) - 2) // 3 if idle else len(nodes)
     return Model(timing="rounds", crashes=len(nodes), byzantine=bearable, recovery=False)

@@ -1,4 +1,4 @@
-"""BG from C gone wrong."""
+"""Known bugs of Byzantine generals from consensus."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.byzantine import Value
@@ -8,7 +8,7 @@ from protocols.synchronous.bg_from_c import Lieutenant, Order
 
 @breaks("IC2", search="red_any_voice --until 2")
 class AnyVoice(Lieutenant):
-    """It takes an order from anybody."""
+    """A lieutenant accepts an order from any sender, not just the commander."""
 
     @upon(Order)
     def listen(self, src: Pid, value: Value) -> None:

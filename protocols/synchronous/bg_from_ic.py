@@ -1,7 +1,8 @@
-"""BG from IC: whoever knows what all generals propose knows what the commander orders.
+"""BG from IC: Byzantine generals from interactive consistency.
 
-Promise  IC1 and IC2 of the Byzantine generals: all loyal lieutenants decide the same, and if the
-         commander is loyal, what it ordered.
+Promise  IC1 and IC2 of the Byzantine generals: all loyal lieutenants decide the same value, and if
+         the commander is loyal, they decide its order. The order is the commander's entry in the
+         agreed vector of proposals.
 Model    That of the inner protocol, `synchronous/ic_from_bg` by default.
 Cost     That of the inner protocol, most of which is wasted.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
@@ -21,7 +22,7 @@ class General(Role):
 
     @upon(Learned)
     def obey(self, values: Map[Pid, Value]) -> None:
-        """What the others propose does not matter."""
+        """Decide the commander's entry of the vector, and ignore the other entries."""
         self.output(Decided(values[self.commander]))
 
     def __pane__(self) -> Pane:
@@ -35,17 +36,17 @@ class Commander(General, byzantine.Commander):
 
 
 class Lieutenant(General, byzantine.Lieutenant):
-    """It proposes nothing."""
+    """A lieutenant, which proposes nothing."""
 
 
 def setup(n: int = 4, m: int = 1, ic: Layers = Layers("synchronous/ic_from_bg")) -> Nodes:
-    """The commander p1 and lieutenants p2 to pn, prepared for m traitors."""
+    """The commander p1 and lieutenants p2 to pn, configured to tolerate m traitors."""
     first, *others = ic
     return [Commander(first, first, ic[first]), *(Lieutenant(p, first, ic[p]) for p in others)]
 
 
 def model(nodes: Nodes) -> Model:
-    """What the inner protocol assumes comes on top."""
+    """The inner protocol adds its own assumptions."""
     return Model(timing="rounds", crashes=len(nodes), byzantine=len(nodes), recovery=False)
 
 

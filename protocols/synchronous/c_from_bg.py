@@ -1,11 +1,12 @@
-"""C from BG: consensus by way of interactive consistency.
+"""C from BG: consensus from Byzantine generals, through interactive consistency.
 
-Each general orders what it proposes, in an instance of its own (`ic_from_bg`), and then everybody
-chooses from all orders by the same rule (`c_from_ic`).
+Each general sends its proposal as the commander of its own instance (`ic_from_bg`). Then all
+generals choose from the resulting vector by the same rule (`c_from_ic`).
 
-Promise  C1 and C2, as `c_from_ic`.
+Promise  Agreement (C1) and unanimity (C2), as in `c_from_ic`.
 Model    That of the inner protocol, `synchronous/om` by default.
-Cost     n times that of the inner protocol, in as many rounds: 36 messages for OM(1) of 4.
+Cost     n times the messages of the inner protocol, in the same number of rounds: 36 messages for
+         OM(1) with 4 generals.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -17,7 +18,7 @@ from protocols.synchronous.ic_from_bg import generals
 
 
 def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Nodes:
-    """Processes p1 to pn, prepared for m traitors."""
+    """Processes p1 to pn, configured to tolerate m traitors."""
     return [Process(general.pid, general) for general in generals(bg)]
 
 

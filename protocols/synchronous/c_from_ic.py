@@ -1,11 +1,12 @@
-"""C from IC: if everybody knows what all propose, everybody can choose by the same rule.
+"""C from IC: consensus from interactive consistency, by majority vote.
 
-Promise  C1: no two loyal generals decide differently.  C2: if all loyal generals propose the same,
-         they decide that.
-Model    That of the inner protocol, `synchronous/ic_from_bg` by default.  C2 needs more loyal
+Promise  C1: no two loyal generals decide differently. C2: if all loyal generals propose the same
+         value, they decide it.
+Model    That of the inner protocol, `synchronous/ic_from_bg` by default. C2 needs more loyal
          generals than traitors.
-Rule     The value that more than half of them propose; else RETREAT.  The least value, which would
-         do if generals only crashed, loses C2: a single traitor can propose a lower one.
+Rule     All loyal generals learn the same vector of proposals, and decide the value that more than
+         half propose, or else RETREAT. Deciding the minimum would work for crash faults, but here
+         violates C2: a single traitor can propose a lower value.
 Cost     That of the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
@@ -22,7 +23,7 @@ from playground.protocol.display import Pane, layer_pane
 
 
 class Process(Role):
-    """A proposal is one for the layer below as well."""
+    """A process that passes its proposal to interactive consistency, and decides by majority."""
 
     ic: Role = layer()
 
@@ -42,7 +43,7 @@ class Process(Role):
 
 
 def setup(n: int = 4, m: int = 1, ic: Layers = Layers("synchronous/ic_from_bg")) -> Nodes:
-    """Processes p1 to pn, prepared for m traitors."""
+    """Processes p1 to pn, configured to tolerate m traitors."""
     return processes(ic)
 
 
@@ -51,7 +52,7 @@ def processes(ic: Mapping[Pid, Role]) -> list[Process]:
 
 
 def model(nodes: Nodes) -> Model:
-    """The rule needs a loyal majority.  What the inner protocol assumes comes on top."""
+    """The rule needs a loyal majority. The inner protocol adds its own assumptions."""
     minority = (len(nodes) - 1) // 2
     return Model(timing="rounds", crashes=minority, byzantine=minority, recovery=False)
 

@@ -1,4 +1,4 @@
-"""C from IC gone wrong."""
+"""Known bugs of consensus from interactive consistency."""
 
 from playground.protocol import breaks
 from playground.protocol.byzantine import Value
@@ -7,7 +7,7 @@ from protocols.synchronous.c_from_ic import Process
 
 @breaks("C2", search="red_least_value --until 3")
 class Least(Process):
-    """It decides the least value, though a traitor may have proposed that."""
+    """A process decides the minimum value, although a traitor may have proposed it."""
 
     def choose_from(self, values: list[Value]) -> Value:
         return min(values)

@@ -1,24 +1,26 @@
-"""Early deciding: if few processes crash, fewer rounds are enough; but uniformity costs one more.
+"""Early deciding: synchronous consensus in fewer rounds when fewer processes crash.
 
-FloodSet always takes F+1 rounds.  But a process that hears from the same ones as in the round
-before has missed nobody.  So it knows all that anybody who is up can know.  It decides early, but
-it does not stop early: it sends until round F+1, as others may need what it knows.
+FloodSet always takes F+1 rounds. But a process that hears from the same processes in two
+consecutive rounds has missed no message, so it knows every value that any running process knows. It
+decides early, but does not stop early: it keeps sending until round F+1, because others may need
+its values. Uniform agreement costs one more round.
 
-Promise  Rule "nonuniform": all that never crash decide the same.  Rule "uniform": nobody decides
-         differently, not even a process that decides and then crashes.  With either rule only what
-         somebody proposed is decided, after F+1 rounds at the latest.
-Rounds   If f processes really crash, it takes min(f+1, F+1) rounds with rule "nonuniform", and
-         min(f+2, F+1) with "uniform".  The first is the least that is possible, and so is the
-         second if f is at most F-2: there "uniform consensus is harder than consensus".
-Model    Lock-step rounds, as for FloodSet: at most F processes crash, for good, and one that
-         crashes in a round may still reach any of the others in it.  Nobody lies.
-Why      Suppose that p hears from the same processes in round r as in round r-1.  Then it has heard
-         from everybody who was up at the end of round r-1, so it knows all values that are still
-         known to anybody.  The others may not know them yet.  They will learn them from p, unless
-         it crashes first, and that is the gap.  If p waits for one more round before it decides, it
-         has told them all.
-Cost     (F+1)n(n-1) messages, as a process that has decided goes on telling what it knows.  Without
-         a crash all have decided after 1 delay with rule "nonuniform", and after 2 with "uniform".
+Promise  Rule "nonuniform": all correct processes decide the same value. Rule "uniform": no two
+         processes decide differently, even if one decides and then crashes. With either rule only a
+         proposed value is decided, after at most F+1 rounds.
+Rounds   If f processes actually crash, deciding takes min(f+1, F+1) rounds with rule "nonuniform",
+         and min(f+2, F+1) with "uniform". The first is optimal, and so is the second if f is at
+         most F-2: in that sense "uniform consensus is harder than consensus".
+Model    Synchronous rounds, as for FloodSet: at most F processes crash, without recovery, and a
+         process that crashes in a round may reach any subset of the others in it. No Byzantine
+         faults.
+Why      Suppose that p hears from the same processes in round r as in round r-1. Then it has heard
+         from every process that was up at the end of round r-1, so it knows every value that any
+         process still knows. The others may not know them all yet. They will learn them from p,
+         unless p crashes first: that is the gap. If p waits one more round before it decides, it
+         has sent its values to all.
+Cost     (F+1)n(n-1) messages, because a process keeps sending after it decides. Without crashes all
+         decide after 1 delay with rule "nonuniform", and after 2 with "uniform".
 Source   Dolev, Reischuk and Strong (1990); Charron-Bost and Schiper, "Uniform consensus is harder
          than consensus" (2004); Chase, "Distributed Systems, Failures, and Consensus" (lecture,
          Duke University).
@@ -45,25 +47,25 @@ class Process(Role):
     f: int
     rule: Rule
     W: frozenset[Value] = frozenset()  # the proposals that it knows
-    r: int = 0  # the round that goes on; 0 before the first
-    heard: frozenset[Pid] = frozenset()  # from whom in this round, itself included
-    before: frozenset[Pid] = frozenset()  # from whom in the round before
-    quiet: bool = False  # it has heard from the same as in the round before
+    r: int = 0  # the current round; 0 before the first
+    heard: frozenset[Pid] = frozenset()  # senders in this round, including itself
+    before: frozenset[Pid] = frozenset()  # senders in the previous round
+    quiet: bool = False  # whether two consecutive rounds had the same senders
     decision: Value | None = None
 
     def start(self) -> None:
-        """In round 0 everybody was there."""
+        """Count every process as a sender in round 0."""
         self.heard = frozenset(self.processes)
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Before the first round, a process knows only its own proposal."""
+        """Initialize W to the process's own proposal, before the first round."""
         if not self.r and not self.W:
             self.W = frozenset({value})
 
     @upon(Tick)
     def tick(self) -> None:
-        """Decide, if you know enough; and tell the others in any case, for they may know less."""
+        """End the round: decide if the rule allows it, and in any case send W to the others."""
         if self.r > self.f + 1:
             return
         if self.r and self.decision is None:
@@ -77,8 +79,9 @@ class Process(Role):
         self.send(Vals(self.r, self.W), to=[p for p in self.processes if p != self.pid])
 
     def decide(self) -> None:
-        """Decide at the end of the first round in which nobody fell silent; with rule "uniform",
-        one round later; and at the end of round F+1 at the latest."""
+        """Decide at the end of the first round with the same senders as the previous one; with rule
+        "uniform", one round later; and at the end of round F+1 at the latest.
+        """
         knows, self.quiet = self.quiet, self.knows_all()
         if self.rule == "nonuniform":
             knows = self.quiet
@@ -91,7 +94,9 @@ class Process(Role):
 
     @upon(Vals)
     def learn(self, src: Pid, r: int, W: frozenset[Value]) -> None:
-        """What comes late is ignored, and its sender counts as silent."""
+        """Merge the values of the current round. A late message is ignored, and its sender counts
+        as silent.
+        """
         if r == self.r:
             self.W |= W
             self.heard |= {src}
@@ -112,21 +117,22 @@ label_as(Vals, "round {r} · {W}")
 def setup(n: int = 3, f: int = 2, rule: Rule = "uniform") -> Nodes:
     """n processes p1.., of which f may crash."""
     if not 0 <= f < n:
-        raise ValueError(f"of n = {n} processes, f must be from 0 to {max(n - 1, 0)}")
+        raise ValueError(f"with n = {n} processes, f must be from 0 to {max(n - 1, 0)}")
     p = pids("p", n)
     return [Process(pid, p, f, rule) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """Rounds, reliable links, and f crashes for good.  The rule "nonuniform" gives up uniform
-    agreement."""
+    """Synchronous rounds, reliable links, and f permanent crashes. The rule "nonuniform" does not
+    guarantee uniform agreement.
+    """
     [(f, rule)] = {(node.f, node.rule) for node in nodes if isinstance(node, Process)}
     gives_up = ("agreement",) if rule == "nonuniform" else ()
     return Model(timing="rounds", crashes=f, recovery=False, gives_up=gives_up)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """p1 wants A, all others B."""
+    """p1 proposes A, and all others B."""
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
@@ -140,14 +146,15 @@ decided = consensus.termination(Process)
 
 @showpiece()
 def early(system: System) -> Verdict:
-    """Nobody crashes, and all decide before round F+1 is over."""
+    """No process crashes, and all decide before round F+1 ends."""
     return all(p.decision is not None and p.r <= p.f + 1 for p in system.all(Process))
 
 
 @showpiece(crashes=1)
 def gap(system: System) -> Verdict:
-    """The uniform gap: one process has missed nobody, so it knows all there is; another one does
-    not.  With rule "nonuniform" the first has decided, and if it crashes now, the others may decide
-    differently."""
+    """The uniform gap: one process has missed no message and knows all values; another does not.
+    With rule "nonuniform" the first has decided, and if it crashes now, the others may decide
+    differently.
+    """
     up = system.up(Process)
     return any(p.quiet and not q.quiet and p.W != q.W for p in up for q in up)

@@ -1,4 +1,4 @@
-"""Early deciding gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of early deciding; each breaks one rule."""
 
 from playground.protocol import breaks
 from protocols.synchronous.early_stopping import Process
@@ -6,7 +6,7 @@ from protocols.synchronous.early_stopping import Process
 
 @breaks("plain_agreement", "agreement", search="early_nothing_new --until 1 --crashes 1")
 class NothingNew(Process):
-    """It decides when a round brought no news; but what it lacks may be on its way by others."""
+    """A process decides after a round with no new values, although others may still relay one."""
 
     known: int = 0
 
@@ -17,8 +17,9 @@ class NothingNew(Process):
 
 @breaks("plain_agreement", search="--set rule=nonuniform --crashes 1")
 class FallsSilent(Process):
-    """It decides, and then tells nobody any more what it knows.  With rule "uniform" it has told
-    all of it by then."""
+    """A process stops sending once it has decided. With rule "uniform" this is harmless, because it
+    has sent all its values by then.
+    """
 
     def tell(self) -> None:
         if self.decision is None:

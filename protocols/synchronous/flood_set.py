@@ -1,18 +1,20 @@
-"""FloodSet: where all move in rounds, it takes F+1 of them to agree though F processes may crash.
+"""FloodSet: synchronous consensus in F+1 rounds, tolerating F crashes.
 
-Promise  Nobody decides differently from anybody else, not even from those that decide and then
-         crash; only what somebody proposed is decided; and after F+1 rounds all that are up have
-         decided.  No deterministic protocol can promise as much where time is uncertain (FLP).
-Model    Lock-step rounds.  What is sent in a round arrives before the next `tick`, so a process
-         that is not heard from has crashed: silence is information.  At most F processes crash, for
-         good.  One that crashes in a round may still reach any of the others in that round.  Nobody
-         lies.
-Why      There are more rounds than crashes, so in some round nobody crashes.  In that round all
-         tell each other all that they know.  So afterwards all know the same, and it stays like
-         that, as nobody has anything new to tell.  With only F rounds there may be a chain: in each
-         round the only process that knows a value tells it to just one other, and crashes.
-Rounds   The first tick begins round 1; a process that has proposed nothing by then only listens.
-Cost     (F+1)n(n-1) messages, F+1 delays.  With `opt`, at most n(n-1) for each proposed value.
+Promise  Uniform agreement: no two processes decide differently, even if one decides and then
+         crashes. Only a proposed value is decided, and every running process decides after F+1
+         rounds. No deterministic protocol can guarantee this in an asynchronous system (FLP).
+Model    Synchronous rounds. A message sent in a round arrives before the next `tick`, so a process
+         that is not heard from has crashed. At most F processes crash, without recovery. A process
+         that crashes in a round may reach any subset of the others in that round. No Byzantine
+         faults.
+Why      There are more rounds than crashes, so some round has no crash. In that clean round every
+         running process sends all its values to every other. Afterwards all have the same set, and
+         it never changes, because no process has a new value. With only F rounds there may be a
+         chain of crashes: in each round the only process that knows a value sends it to just one
+         other, and crashes.
+Rounds   The first tick starts round 1; a process that has not proposed by then contributes no value
+         of its own.
+Cost     (F+1)n(n-1) messages, F+1 delays. With `opt`, at most n(n-1) per proposed value.
 Source   Lynch, "Distributed Algorithms" (1996), chapter 6; Chase, "Distributed Systems, Failures,
          and Consensus" (lecture, Duke University), for the model and the F+1 rounds.
 """
@@ -33,19 +35,18 @@ class Process(Role):
     processes: tuple[Pid, ...]
     f: int
     W: frozenset[Value] = frozenset()  # the proposals that it knows
-    r: int = 0  # the round that goes on; 0 before the first
+    r: int = 0  # the current round; 0 before the first
     decision: Value | None = None
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Before the first round, a process knows only its own proposal, and may change it."""
+        """Set W to the process's own proposal, which may change until the first round."""
         if not self.r:
             self.W = frozenset({value})
 
     @upon(Tick)
     def tick(self) -> None:
-        """In each round tell all others what you know; after the last one, decide the least
-        value."""
+        """Send W to all other processes in each round; after the last round, decide the minimum."""
         if self.r > self.rounds():
             return
         self.r += 1
@@ -56,7 +57,7 @@ class Process(Role):
             self.output(Decided(self.decision))
 
     def rounds(self) -> int:
-        """One more than there may be crashes, so that in one of them nobody crashes."""
+        """Return F+1, so that at least one round has no crash."""
         return self.f + 1
 
     def tell(self) -> None:
@@ -67,7 +68,7 @@ class Process(Role):
 
     @upon(Vals)
     def learn(self, src: Pid, r: int, W: frozenset[Value]) -> None:
-        """Take in what comes in its round, but not what comes late: others may never get it."""
+        """Merge the values of the current round. Ignore late ones, which others may never receive."""
         if r == self.r:
             self.W |= W
 
@@ -80,7 +81,7 @@ class Process(Role):
 
 
 class Thrifty(Process):
-    """Tells only what it has not told yet, and otherwise keeps silent."""
+    """A process that sends each value only once, and sends nothing if it has no new value."""
 
     told: frozenset[Value] = frozenset()
 
@@ -98,22 +99,22 @@ label_as(Vals, "round {r} · {W}")
 
 
 def setup(n: int = 3, f: int = 1, opt: bool = False) -> Nodes:
-    """n processes p1.., of which f may crash; with opt, each tells a value only once."""
+    """n processes p1.., of which f may crash; with opt, each sends a value only once."""
     if not 0 <= f < n:
-        raise ValueError(f"of n = {n} processes, f must be from 0 to {max(n - 1, 0)}")
+        raise ValueError(f"with n = {n} processes, f must be from 0 to {max(n - 1, 0)}")
     p = pids("p", n)
     process = Thrifty if opt else Process
     return [process(pid, p, f) for pid in p]
 
 
 def model(nodes: Nodes) -> Model:
-    """Rounds, reliable links, and f crashes for good."""
+    """Synchronous rounds, reliable links, and f permanent crashes."""
     [f] = {node.f for node in nodes if isinstance(node, Process)}
     return Model(timing="rounds", crashes=f, recovery=False)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """p1 wants A, all others B."""
+    """p1 proposes A, and all others B."""
     first, *others = nodes
     return [(first.pid, Propose("A")), *((node.pid, Propose("B")) for node in others)]
 
@@ -127,8 +128,9 @@ decided = consensus.termination(Process)
 
 @showpiece(crashes=None)
 def secret(system: System) -> Verdict:
-    """A chain of crashes: the last round begins, and somebody still knows a value that another one
-    does not know.  No crash is left that could keep it a secret for one more round."""
+    """A chain of crashes: at the start of the last round, one process still knows a value that
+    another does not. No crash is left to hide it for one more round.
+    """
     up = system.up(Process)
     last = all(p.r == p.f + 1 for p in up) and len(up) < len(system.all(Process))
     return last and len({p.W for p in up}) > 1

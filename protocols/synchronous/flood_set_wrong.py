@@ -1,4 +1,4 @@
-"""FloodSet gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of FloodSet; each breaks one rule."""
 
 from playground.protocol import breaks
 from protocols.synchronous.flood_set import Process, Thrifty, Vals
@@ -6,7 +6,7 @@ from protocols.synchronous.flood_set import Process, Thrifty, Vals
 
 @breaks("agreement", "plain_agreement", search="--timers 0 --crashes 1")
 class RoundShort(Process):
-    """It decides after F rounds, though there may be a crash in each of them."""
+    """A process decides after F rounds, although each of them may contain a crash."""
 
     def rounds(self) -> int:
         return self.f
@@ -14,7 +14,7 @@ class RoundShort(Process):
 
 @breaks("agreement", "plain_agreement", search="--timers 0 --crashes 1")
 class OnlyRoundOne(Process):
-    """It tells only its own proposal, and does not pass on what it learns."""
+    """A process sends only its own proposal, and does not relay the values that it receives."""
 
     def tell(self) -> None:
         if self.r == 1:
@@ -28,8 +28,9 @@ class OnlyRoundOne(Process):
     "--ask 'p3 Propose value=A' --crashes 1",
 )
 class FirstTwo(Thrifty):
-    """It passes on only two values, though the third may be the least.  Two are enough only if all
-    decide a default as soon as they know of more than one."""
+    """A process sends only two values, although a third may be the minimum. Two are enough only if
+    all decide a default value whenever they know more than one.
+    """
 
     def tell(self) -> None:
         news = sorted(self.W - self.told)[-(2 - len(self.told)) :] if len(self.told) < 2 else []

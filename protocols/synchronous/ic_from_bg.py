@@ -1,14 +1,15 @@
-"""IC from BG: everybody learns what all propose, by one instance of Byzantine generals for each.
+"""IC from BG: interactive consistency from one Byzantine generals instance per general.
 
-In its own instance a general is the commander, and orders what it proposes.  In all the others it
-is a lieutenant.  The instances run at the same time.
+Each general is the commander of its own instance, in which it orders its proposal, and a lieutenant
+in all others. The instances run in parallel.
 
-Promise  V1: all loyal generals learn the same.  V2: of each loyal general they learn what it
-         proposes.
-Model    That of the inner protocol.  By default this is `synchronous/om`, which bears m of n > 3m
-         traitors; `bg = "synchronous/sm"` puts signed messages in its place.
+Promise  V1: all loyal generals learn the same vector of proposals. V2: the entry of each loyal
+         general is its actual proposal.
+Model    That of the inner protocol. By default this is `synchronous/om`, which tolerates m traitors
+         if n > 3m; `bg = "synchronous/sm"` uses signed messages instead.
 Why      V1 is IC1 of every instance, and V2 is IC2 of the instances whose commander is loyal.
-Cost     n times that of the inner protocol, in as many rounds: 36 messages for OM(1) of 4.
+Cost     n times the messages of the inner protocol, in the same number of rounds: 36 messages for
+         OM(1) with 4 generals.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -27,7 +28,7 @@ from playground.protocol.roles import renamed
 class General(agreement.Proposer):
     part: Map[Pid, Role]  # its role in the instance that each general leads
     led_by: Map[Pid, Role] = layers(lambda self, leader: self.part.get(leader))
-    heard: Map[Pid, Value] = Map()  # what each leader has ordered
+    heard: Map[Pid, Value] = Map()  # the decision of each general's instance
     proposal: Value | None = None
 
     @property
@@ -35,12 +36,12 @@ class General(agreement.Proposer):
         return self.proposal
 
     def start(self) -> None:
-        """All instances begin at once."""
+        """Start all instances at once."""
         self.led_by = self.part
 
     @upon(Propose)
     def propose(self, value: str) -> None:
-        """It has given its order in the first round."""
+        """Order the proposal in this general's own instance, unless round 1 has already begun."""
         if self.pid not in self.heard:
             self.proposal = order(value)
             self.request("led_by", self.pid, Command(self.proposal))
@@ -64,12 +65,12 @@ class General(agreement.Proposer):
 
 
 def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Nodes:
-    """Generals p1 to pn, prepared for m traitors."""
+    """Generals p1 to pn, configured to tolerate m traitors."""
     return generals(bg)
 
 
 def generals(bg: Mapping[Pid, Role]) -> list[General]:
-    """In the instance of each general it has the name of the commander, who is the first."""
+    """Return the generals, with each renamed to the commander (the first node) of its own instance."""
     p = pids("p", len(bg))
     parts: dict[Pid, dict[Pid, Role]] = {pid: {} for pid in p}
     for leader in p:
@@ -80,7 +81,7 @@ def generals(bg: Mapping[Pid, Role]) -> list[General]:
 
 
 def model(nodes: Nodes) -> Model:
-    """What the inner protocol assumes comes on top."""
+    """The inner protocol adds its own assumptions."""
     return Model(timing="rounds", crashes=len(nodes), byzantine=len(nodes), recovery=False)
 
 

@@ -1,11 +1,13 @@
-"""IC from C: everybody learns what all propose, by one instance of consensus for each.
+"""IC from C: interactive consistency from one consensus instance per general.
 
-Consensus gives Byzantine generals (`bg_from_c`), and these give interactive consistency
+Consensus solves Byzantine generals (`bg_from_c`), which in turn solves interactive consistency
 (`ic_from_bg`).
 
-Promise  V1 and V2, as `ic_from_bg`.
-Model    That of the inner protocol, `synchronous/c_from_ic` by default: all the way round.
-Cost     n times that of the inner protocol and n-1 messages, and one round more.
+Promise  V1 and V2, as in `ic_from_bg`.
+Model    That of the inner protocol, `synchronous/c_from_ic` by default, which closes the cycle of
+         reductions.
+Cost     For each of the n generals, n-1 messages and one run of the inner protocol; one round more
+         than the inner protocol.
 Source   Pease, Shostak and Lamport, "Reaching Agreement in the Presence of Faults" (1980); Chase,
          "Distributed Systems, Failures, and Consensus" (lecture, Duke University).
 """
@@ -16,7 +18,7 @@ from protocols.synchronous.ic_from_bg import General
 
 
 def setup(n: int = 4, m: int = 1, c: Layers = Layers("synchronous/c_from_ic")) -> list[General]:
-    """Generals p1 to pn, prepared for m traitors."""
+    """Generals p1 to pn, configured to tolerate m traitors."""
     inner = bg_from_c.generals(c, tuple(c))
     return ic_from_bg.generals({general.pid: general for general in inner})
 

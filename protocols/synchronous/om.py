@@ -1,28 +1,29 @@
-"""OM(m), oral messages: n generals agree on a commander's order though m are traitors, if n > 3m.
+"""OM(m): Byzantine generals with oral messages, tolerating m traitors if n > 3m.
 
-The lieutenants tell each other what they were told, and take the majority.  What they tell may be a
-lie as well, so it is checked in the same way, m levels deep.
+The lieutenants relay the order that they received, and take the majority, which defeats an
+equivocating commander. A relayed order may be false too, so it is checked in the same way,
+recursively, m levels deep.
 
-Promise  IC1: all loyal lieutenants decide the same.  IC2: if the commander is loyal, they decide
-         what it ordered.  After m+1 rounds every loyal general has decided.
-Model    Lock-step rounds, reliable links, and a receiver knows who sent a message, but not whether
-         what it relays is true: there is no proof of what anybody said (`channel`).  At most m
-         generals are traitors, and n > 3m.  A traitor says what it likes to whom it likes, or says
-         nothing.
-Order    `Order(path, value)`: "the last of `path` says that the one before it says that ... the
-         commander orders `value`".  What is missing at the end of its round, or makes no sense,
-         counts as RETREAT; and so does a vote without a majority, since all must break a tie in the
-         same way.
-Why      m = 1, n = 4.  If a lieutenant is the traitor, each loyal one has the order from the
-         commander and from the other loyal one: two of three.  If the commander is the traitor, the
-         three lieutenants are loyal, and all vote on the same three values, whatever these are.
-Bound    n = 3 is too few.  A lieutenant that hears ATTACK from the commander and RETREAT from the
-         other lieutenant can't tell which of them lies.  It has to obey, in case the commander is
-         loyal; so has the other one with its RETREAT; and if the commander is the traitor, they
-         disagree.  If there are more generals, and a third of them are traitors, the same holds for
-         three groups of them (n <= 3m).
+Promise  IC1: all loyal lieutenants decide the same value. IC2: if the commander is loyal, they
+         decide its order. Every loyal general decides after m+1 rounds.
+Model    Synchronous rounds and reliable links. A receiver knows who sent a message, but cannot
+         verify a relayed value: messages carry no transferable proof (`channel`). At most m
+         generals are traitors, and n > 3m. A traitor may send anything to anyone, including
+         different values to different generals (equivocation), or nothing.
+Order    `Order(path, value)`: "the last general in `path` says that the one before it says that ...
+         the commander orders `value`". A message that is malformed, or missing at the end of its
+         round, counts as RETREAT. So does a vote without a majority, since all generals must break
+         ties in the same way.
+Why      Take m = 1, n = 4. If a lieutenant is the traitor, each loyal one has the order from the
+         commander and from the other loyal one: two of three. If the commander is the traitor, the
+         three lieutenants are loyal, and all vote on the same three values.
+Bound    n = 3 is too few. A lieutenant that receives ATTACK from the commander and RETREAT from the
+         other lieutenant can't tell which of them is the traitor. It must obey, in case the
+         commander is loyal. So must a lieutenant that received RETREAT, and if the commander is the
+         traitor, the two disagree. With more generals, the same argument applies to three groups
+         whenever a third are traitors (n <= 3m).
 Cost     (n-1) + (n-1)(n-2) + ... + (n-1)...(n-m-1) messages, exponential in m: 9 for OM(1) of 4,
-         156 for OM(2) of 7, 3609 for OM(3) of 10.  m+1 delays.
+         156 for OM(2) of 7, 3609 for OM(3) of 10. m+1 delays.
 Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); Pease, Shostak and
          Lamport (1980) for n <= 3m; Chase, "Distributed Systems, Failures, and Consensus" (lecture,
          Duke University).
@@ -37,7 +38,7 @@ from playground.protocol.byzantine import RETREAT, Command, Decided, Value
 from playground.protocol.display import Listing, Pane, as_list, label_as
 from playground.protocol.pictures import Cell, Table, picture
 
-Path = tuple[Pid, ...]  # by whom an order came: from the commander to who tells it
+Path = tuple[Pid, ...]  # the route of an order, from the commander to its sender
 
 
 # fmt: off
@@ -52,13 +53,13 @@ class Commander(byzantine.Commander):
 
     @upon(Command)
     def command(self, value: Value) -> None:
-        """Without a command it orders a retreat."""
+        """Set the order, which is RETREAT by default."""
         if self.decision is None:
             self.order = value
 
     @upon(Tick)
     def give_order(self) -> None:
-        """Round 1: tell every lieutenant, and act by your own order."""
+        """In round 1, send the order to every lieutenant, and decide it (step 1 of OM)."""
         if self.decision is None:
             self.decision = self.order
             self.send(Order((self.pid,), self.order), to=self.lieutenants)
@@ -68,27 +69,29 @@ class Commander(byzantine.Commander):
 class Lieutenant(byzantine.Lieutenant):
     generals: tuple[Pid, ...]  # the commander first
     m: int
-    r: int = 0  # the round that goes on; 0 before the first
-    heard: Map[Path, Value] = Map()  # by each path, what its last general said
+    r: int = 0  # the current round; 0 before the first
+    heard: Map[Path, Value] = Map()  # the value received along each path
     decision: Value | None = None
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:
-        """Hear what comes in its round, from the one that it claims to come from, and only once."""
+        """Record the first order for a path, if it arrives in its round from the path's last
+        general.
+        """
         if path in self.paths() and src == path[-1] and value in get_args(Value):
             self.heard = Map({path: value}) | self.heard
 
     def paths(self) -> list[Path]:
-        """The paths by which an order may come in this round; each round they get longer by one
-        general."""
+        """Return the valid paths of this round. They grow by one general per round."""
         commander, *others = self.generals
         ways = permutations([g for g in others if g != self.pid], self.r - 1) if self.r else ()
         return [(commander, *way) for way in ways]
 
     @upon(Tick)
     def tick(self) -> None:
-        """What was not said counts as RETREAT.  Tell the others what you heard in the last round;
-        or decide, when all has been told."""
+        """Treat missing orders as RETREAT. Relay the last round's orders, or decide after round m+1
+        (steps 2 and 3 of OM).
+        """
         if self.r > self.m + 1:
             return
         told = self.paths()
@@ -101,21 +104,22 @@ class Lieutenant(byzantine.Lieutenant):
             self.output(Decided(self.decision))
 
     def relay(self, told: list[Path]) -> None:
-        """Tell what you heard to all whom it has not passed yet, as if you were the commander."""
+        """Act as the commander of OM(m-1): relay each order to the generals not on its path."""
         for path in told:
             others = set(self.generals) - {*path, self.pid}
             self.send(Order((*path, self.pid), self.heard[path]), to=others)
 
     def resolve(self, path: Path) -> Value:
-        """What the last general of `path` seems to have said: the majority of what it told you and
-        what it told the others, as far as you can find that out."""
+        """Return the value attributed to the last general of `path`: the majority of the value
+        received from it and, recursively, those that the others report.
+        """
         if len(path) == self.m + 1:
             return self.heard[path]
         others = [g for g in self.generals if g not in path and g != self.pid]
         return self.majority(self.heard[path], [self.resolve((*path, g)) for g in others])
 
     def majority(self, own: Value, others: list[Value]) -> Value:
-        """What more than half of them say; if there is no such value, RETREAT."""
+        """Return the value that has more than half of the votes, or else RETREAT."""
         votes = [own, *others]
         return next((v for v in get_args(Value) if 2 * votes.count(v) > len(votes)), RETREAT)
 
@@ -136,15 +140,15 @@ label_as(Order, lambda m: f"{m.value} · via {'>'.join(m.path)}")
 
 
 def setup(n: int = 4, m: int = 1) -> Nodes:
-    """A commander c and n - 1 lieutenants l1.., prepared for m traitors."""
+    """A commander c and n - 1 lieutenants l1.., configured to tolerate m traitors."""
     if n < 2 or m < 0:
-        raise ValueError("there is a commander and at least one lieutenant, and m is not negative")
+        raise ValueError("n must be at least 2, and m must not be negative")
     l = pids("l", n - 1)
     return [Commander("c", l), *(Lieutenant(pid, ("c", *l), m) for pid in l)]
 
 
 def model(nodes: Nodes) -> Model:
-    """Rounds, reliable links, and up to m traitors, but less than a third of the generals."""
+    """Synchronous rounds, reliable links, and up to m traitors, fewer than a third of the generals."""
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     return Model(timing="rounds", byzantine=m, resilience=3, recovery=False)
 
@@ -154,8 +158,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """All that one general may tell another: either value, by any path that does not contain the
-    other."""
+    """A traitor may send either value, along any path that does not contain the receiver."""
     commander, *others = [node.pid for node in nodes]
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     ways = [way for k in range(m + 1) for way in permutations(others, k)]
@@ -177,14 +180,15 @@ decided = byzantine.decided
 
 @picture()
 def who_told_whom(system: System) -> Table:
-    """What each loyal lieutenant heard from the commander, and from the others about that.  A
-    report that contradicts the order is framed.  ☠ marks a traitor, unknown to the others."""
+    """The orders that each loyal lieutenant received from the commander, and relayed by the others.
+    Brackets mark a report that contradicts the order. ☠ marks a traitor, unknown to the others.
+    """
     commander, *lieutenants = generals = system.all(Lieutenant)[0].generals
     traitors = {*generals} - {general.pid for general in system.correct(Role)}
     cells: dict[tuple[Pid, Pid], object] = {}
     for l in system.correct(Lieutenant):
         for path, value in l.heard.items():
-            if len(path) < 3:  # nobody would read more
+            if len(path) < 3:  # deeper levels would be unreadable
                 word = value if len(generals) < 5 else value[0]
                 same = value == l.heard.get((commander,))
                 cells[l.pid, path[-1]] = word if same else Cell(f"[{word}]", "warn")
@@ -194,13 +198,13 @@ def who_told_whom(system: System) -> Table:
     loyal = [pid for pid in lieutenants if pid not in traitors]
     rows = [[f"to {pid}", *(cells.get((pid, g), "") for g in columns)] for pid in loyal]
     framed = any(isinstance(cell, Cell) for cell in cells.values())
-    note = f"[ ]: not what came from {commander}" if framed else ""
+    note = f"[ ]: contradicts the order from {commander}" if framed else ""
     return Table(head, rows, note)
 
 
 @showpiece(first=["corrupt c two_faced"])
 def two_faced(system: System) -> Verdict:
-    """The commander is a traitor: it has told some to attack and others to retreat."""
+    """The commander equivocates: it has ordered some lieutenants to attack and others to retreat."""
     [commander] = system.all(Commander)
     orders = {l.heard.get((commander.pid,)) for l in system.correct(Lieutenant)} - {None}
     return commander not in system.correct(Commander) and len(orders) > 1
@@ -208,8 +212,9 @@ def two_faced(system: System) -> Verdict:
 
 @showpiece(first=["corrupt l3 turncoat"], sees=[byzantine.decisions])
 def outvoted(system: System) -> Verdict:
-    """A lieutenant lies about its order, and the loyal ones still obey: they have heard the lie,
-    and outvoted it."""
+    """A traitorous lieutenant relays a false order, but the loyal ones outvote it and obey the
+    commander.
+    """
     loyal = system.correct(Lieutenant)
     lied = len(loyal) < len(system.all(Lieutenant))
     torn = all(len(set(l.heard.values())) > 1 for l in loyal)
@@ -222,5 +227,5 @@ def outvoted(system: System) -> Verdict:
     leaves=["byzantine bound"],
 )
 def too_many(system: System) -> Verdict:
-    """Too many traitors: a loyal lieutenant does not do what its loyal commander has ordered."""
+    """Too many traitors: a loyal lieutenant disobeys its loyal commander."""
     return not validity(system)

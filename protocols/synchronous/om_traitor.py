@@ -1,5 +1,7 @@
-"""What traitors may do in OM.  Anything else you can do by hand: edit, drop and forge what they
-say."""
+"""Traitor strategies for OM.
+
+For any other behavior, edit, drop and forge a traitor's messages by hand.
+"""
 
 from playground.protocol import Pid, Tick, upon
 from playground.protocol.byzantine import ATTACK, RETREAT, Value
@@ -7,7 +9,9 @@ from protocols.synchronous.om import Commander, Lieutenant, Order, Path
 
 
 class TwoFaced(Commander):
-    """It orders the last lieutenant to retreat, and all others to attack."""
+    """The commander equivocates: it orders the last lieutenant to retreat, and all others to
+    attack.
+    """
 
     @upon(Tick)
     def give_order(self) -> None:
@@ -19,7 +23,7 @@ class TwoFaced(Commander):
 
 
 class Turncoat(Lieutenant):
-    """It says the opposite of whatever it has heard, to everybody."""
+    """The lieutenant relays the opposite of every order that it receives."""
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:

@@ -1,4 +1,4 @@
-"""OM gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of OM; each breaks one rule."""
 
 from playground.protocol import Pid, breaks, upon
 from playground.protocol.byzantine import Value
@@ -7,8 +7,9 @@ from protocols.synchronous.om import Lieutenant, Order, Path
 
 @breaks("IC1", search="--set n=5 --corrupt c --forgeries 2 --walks 20000 --seed 5")
 class TieOwn(Lieutenant):
-    """If there is no majority, it does what it was told itself; but others were told something
-    else."""
+    """A lieutenant breaks ties in favor of the order that it received itself, although others
+    received a different one.
+    """
 
     def majority(self, own: Value, others: list[Value]) -> Value:
         votes = [own, *others]
@@ -17,8 +18,9 @@ class TieOwn(Lieutenant):
 
 @breaks("IC1", search="--timers 0 --crashes 1")
 class CountsItself(Lieutenant):
-    """It also counts what it has told the others as a vote, so each of them counts different
-    votes."""
+    """A lieutenant also counts the value that it relayed as a vote, so the lieutenants count
+    different votes.
+    """
 
     def majority(self, own: Value, others: list[Value]) -> Value:
         return super().majority(own, [own, *others])
@@ -26,8 +28,7 @@ class CountsItself(Lieutenant):
 
 @breaks("IC1", search="--corrupt c --forgeries 3")
 class TakesLate(Lieutenant):
-    """It accepts what comes a round too late, when it has already told the others that it heard
-    nothing."""
+    """A lieutenant accepts an order that is a round late, after it has already relayed the default."""
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:
@@ -38,7 +39,7 @@ class TakesLate(Lieutenant):
 
 @breaks("IC2", "IC1", search="--corrupt l3 --forgeries 2")
 class TrustsPath(Lieutenant):
-    """It believes every hop of a path, even the last one, whoever the sender is."""
+    """A lieutenant does not check that the last general of a path is the actual sender."""
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:

@@ -1,33 +1,33 @@
-"""SM(m), signed messages: generals agree on a commander's order, however many of them are traitors.
+"""SM(m): Byzantine generals with signed messages, tolerating any number of traitors.
 
-Orders are signed, so a lieutenant can pass one on, but can't change it.  A commander that signs two
-different orders hands out the proof of its own treason.
+Orders are signed, so a lieutenant can relay one, but can't alter it. A commander that signs two
+different orders (equivocation) provides the proof of its own treason.
 
-Promise  IC1: all loyal lieutenants decide the same.  IC2: if the commander is loyal, they decide
-         what it ordered.  After m+1 rounds every loyal general has decided.
-Model    Lock-step rounds, reliable links, and signatures that nobody can forge and everybody can
-         check (`sig`).  At most m of the n generals are traitors, for any n.  With a single loyal
-         lieutenant, or none, IC1 says nothing.
-Order    `Order(Signed(Signed(ATTACK, c), l2))`: l2 has signed what c has signed.  In round r an
-         order counts if it carries r signatures, the commander's first, of r different generals.
-         Each lieutenant keeps the set V of all values that it has such an order for.
-Why      IC2: nobody but the commander can start a chain.  IC1: a value that comes to a loyal l1
-         before the last round is passed on by l1, and comes to all.  One that comes in round m+1
-         carries m+1 signatures, so a loyal general is among them, and has passed it on to all.  So
-         in the end all loyal lieutenants have the same V, and choose from it in the same way: if
-         there is just one value, that one; otherwise RETREAT.
-Bound    Signatures lift the bound n > 3m because in rounds silence is information.  Where time is
-         uncertain, n > 3m is needed even with signatures; that is what the lecture means by "not
-         affected".
-Proof    With proof "authenticator" an order carries a code for each receiver in place of a
-         signature (`mac`).  IC2 still holds, as a traitor can't make the codes of others.  IC1 does
-         not: a commander may give l1 an order whose code for l2 is wrong, and then l1 can't
-         convince l2.
-Cost     (n-1) + (n-1)(n-2) = (n-1)^2 messages if all are loyal and m > 0, as each value is passed
-         on once; m+1 delays.
+Promise  IC1: all loyal lieutenants decide the same value. IC2: if the commander is loyal, they
+         decide its order. Every loyal general decides after m+1 rounds.
+Model    Synchronous rounds, reliable links, and unforgeable signatures that every general can
+         verify (`sig`). At most m of the n generals are traitors, for any n. With at most one loyal
+         lieutenant, IC1 is trivial.
+Order    `Order(Signed(Signed(ATTACK, c), l2))`: l2 has countersigned c's order. In round r an order
+         is valid if it carries the signatures of r different generals, the commander's first. Each
+         lieutenant keeps the set V of all values for which it has received a valid order.
+Why      IC2: only the commander can start a signature chain. IC1: a loyal lieutenant that receives
+         a value before the last round relays it to all. A value that arrives in round m+1 carries
+         m+1 signatures, so one signer is loyal and has relayed it to all. All loyal lieutenants
+         therefore end with the same V, and choose from it in the same way: its only value, or else
+         RETREAT.
+Bound    Signatures remove the bound n > 3m because in synchronous rounds a missing message can be
+         detected. Without synchrony, n > 3m is needed even with signatures; that is what the
+         lecture means by "not affected".
+Proof    With proof "authenticator", an order carries a MAC for each receiver instead of a signature
+         (`mac`). IC2 still holds, because a traitor can't compute the MACs of others. IC1 does not:
+         a commander may give l1 an order whose MAC for l2 is invalid, and l1 then can't convince
+         l2.
+Cost     (n-1) + (n-1)(n-2) = (n-1)^2 messages if all are loyal and m > 0, since each value is
+         relayed once; m+1 delays.
 Source   Lamport, Shostak and Pease, "The Byzantine Generals Problem" (1982); Chase, "Distributed
-         Systems, Failures, and Consensus" (lecture, Duke University). Orders would also have to
-         name the battle: a chain that was signed for another one is good.
+         Systems, Failures, and Consensus" (lecture, Duke University). Real orders would also have
+         to name the protocol instance; otherwise a chain from another one could be replayed.
 """
 
 from collections.abc import Iterable
@@ -47,7 +47,7 @@ class Order(Message, label="SORDER"): order: Signed
 
 
 def opened(order: Signed) -> tuple[Value, list[Pid]]:
-    """What was signed first, and by whom, from the first to the last."""
+    """Return the innermost value of a signature chain, and its signers from first to last."""
     body, chain = order.body, [order.by]
     while isinstance(body, Signed):
         body, chain = body.body, [body.by, *chain]
@@ -61,13 +61,13 @@ class Commander(byzantine.Commander):
 
     @upon(Command)
     def command(self, value: Value) -> None:
-        """Without a command it orders a retreat."""
+        """Set the order, which is RETREAT by default."""
         if self.decision is None:
             self.order = value
 
     @upon(Tick)
     def give_order(self) -> None:
-        """Round 1: sign your order for every lieutenant, and act by it."""
+        """In round 1, send the signed order to every lieutenant, and decide it (step 1 of SM)."""
         if self.decision is None:
             self.decision = self.order
             self.send(Order(self.vouch()), to=self.lieutenants)
@@ -80,14 +80,14 @@ class Commander(byzantine.Commander):
 class Lieutenant(byzantine.Lieutenant):
     generals: tuple[Pid, ...]  # the commander first
     m: int
-    r: int = 0  # the round that goes on; 0 before the first
-    V: frozenset[Value] = frozenset()  # what the commander has signed
-    fresh: tuple[Signed, ...] = ()  # what to pass on in the next round
+    r: int = 0  # the current round; 0 before the first
+    V: frozenset[Value] = frozenset()  # the values that the commander has signed
+    fresh: tuple[Signed, ...] = ()  # orders to relay in the next round
     decision: Value | None = None
 
     @upon(Order)
     def hear(self, src: Pid, order: Signed) -> None:
-        """A value that is new to it, signed by as many generals as there were rounds."""
+        """Add a new value to V if its chain has one signature per round so far (step 2 of SM)."""
         value, chain = opened(order)
         if self.proper(value, chain) and value not in self.V:
             self.V |= {value}
@@ -97,14 +97,15 @@ class Lieutenant(byzantine.Lieutenant):
         return value in get_args(Value) and chain[0] == self.generals[0] and self.enough(chain)
 
     def enough(self, chain: list[Pid]) -> bool:
-        """One signature for each round, all of different generals, and none its own."""
+        """Return whether the chain has one signature per round, from distinct other generals."""
         signers = set(chain) & set(self.generals) - {self.pid}
         return len(chain) == len(signers) == self.r
 
     @upon(Tick)
     def tick(self) -> None:
-        """Sign what was new in the last round, and pass it on to all that have not signed it; or
-        decide, when nothing more can come."""
+        """Countersign the last round's new orders and relay them to the generals that have not
+        signed them, or decide after round m+1 (steps 2 and 3 of SM).
+        """
         if self.r > self.m + 1:
             return
         self.r += 1
@@ -124,7 +125,7 @@ class Lieutenant(byzantine.Lieutenant):
         return self.sign(order)
 
     def choice(self) -> Value:
-        """The only value; if there is none, or more than one, RETREAT."""
+        """Return the only value in V, or RETREAT if there is none or more than one."""
         return next(iter(self.V)) if len(self.V) == 1 else RETREAT
 
     def __pane__(self) -> Pane:
@@ -137,18 +138,18 @@ class Lieutenant(byzantine.Lieutenant):
 
 
 class TaggingCommander(Commander):
-    """Gives each lieutenant a code that it can check, and codes for the others to pass on."""
+    """A commander that attaches an authenticator, with one MAC for each lieutenant."""
 
     def vouch(self) -> Signed:
         return self.tag(self.order, to=self.lieutenants)
 
 
 class TaggingLieutenant(Lieutenant):
-    """Believes only codes: anybody can write a name under an order."""
+    """A lieutenant that accepts only MACs, because a bare name under an order proves nothing."""
 
     @upon(Order)
     def hear(self, src: Pid, order: Signed) -> None:
-        """What has no good code for this lieutenant has already been rejected."""
+        """Accept only orders with authenticators. Those with an invalid MAC were already rejected."""
         if all(isinstance(proof, Tagged) for proof in signatures(order)):
             super().hear(src, order)
 
@@ -159,9 +160,9 @@ class TaggingLieutenant(Lieutenant):
 def setup(
     n: int = 3, m: int = 1, proof: Literal["signature", "authenticator"] = "signature"
 ) -> Nodes:
-    """A commander c and n - 1 lieutenants l1.., prepared for m traitors."""
+    """A commander c and n - 1 lieutenants l1.., configured to tolerate m traitors."""
     if n < 2 or m < 0:
-        raise ValueError("there is a commander and at least one lieutenant, and m is not negative")
+        raise ValueError("n must be at least 2, and m must not be negative")
     l = pids("l", n - 1)
     if proof == "authenticator":
         return [TaggingCommander("c", l), *(TaggingLieutenant(pid, ("c", *l), m) for pid in l)]
@@ -169,7 +170,9 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Rounds, reliable links, signatures, and m traitors.  With authenticators IC1 is given up."""
+    """Synchronous rounds, reliable links, signatures, and m traitors. With authenticators, IC1 is
+    not guaranteed.
+    """
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     if any(isinstance(node, TaggingCommander) for node in nodes):
         gives_up = ("agreement",)
@@ -182,8 +185,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """All that one general may pass on to another: either value, signed by any, as often as there
-    are rounds at most."""
+    """A traitor may try to send either value, with any chain of at most m+1 signatures."""
     generals = [node.pid for node in nodes]
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     chains = [chain for k in range(m + 1) for chain in product(generals, repeat=k + 1)]
@@ -199,7 +201,7 @@ def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
 
 
 def signed(value: Value, chain: Iterable[Pid], reader: Pid) -> Signed:
-    """The value, signed by one after the other; whoever reads it can check all of them."""
+    """Return the value signed by each general of the chain in turn. Any reader can verify it."""
     first, *rest = chain
     order: Signed = Signed(value, first)
     for pid in rest:
@@ -208,7 +210,7 @@ def signed(value: Value, chain: Iterable[Pid], reader: Pid) -> Signed:
 
 
 def tagged(value: Value, chain: Iterable[Pid], reader: Pid) -> Signed:
-    """The same by codes that are good for one reader alone."""
+    """Return the value with a chain of MACs that only `reader` can verify."""
     first, *rest = chain
     order = Tagged(value, first, frozenset({reader}))
     for pid in rest:
@@ -238,14 +240,16 @@ def signed_orders(system: System) -> Table:
 
 @showpiece(first=["corrupt c two_faced"])
 def caught(system: System) -> Verdict:
-    """The commander is a traitor, and caught: a loyal lieutenant holds two different orders, and
-    both carry the commander's signature."""
+    """The commander's equivocation is exposed: a loyal lieutenant holds two different orders, both
+    signed by the commander.
+    """
     return any(len(lieutenant.V) > 1 for lieutenant in system.correct(Lieutenant))
 
 
 @showpiece(first=["corrupt l2 silent"], sees=[byzantine.decisions])
 def withheld(system: System) -> Verdict:
-    """A lieutenant keeps its order to itself, and the loyal ones still obey: they have it from the
-    commander."""
+    """A traitorous lieutenant withholds the order, but the loyal ones have it from the commander
+    and obey.
+    """
     lied = len(system.correct(Lieutenant)) < len(system.all(Lieutenant))
     return lied and decided(system) and validity(system)

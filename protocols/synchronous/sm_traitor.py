@@ -1,5 +1,7 @@
-"""What traitors may do in SM.  Anything else you can do by hand, as far as their keys allow: edit,
-drop and forge what they say."""
+"""Traitor strategies for SM.
+
+For any other behavior, edit, drop and forge a traitor's messages by hand, as far as its keys allow.
+"""
 
 from playground.protocol import Signed, Tick, upon
 from playground.protocol.byzantine import ATTACK, RETREAT
@@ -7,7 +9,7 @@ from protocols.synchronous.sm import Commander, Lieutenant, Order
 
 
 class TwoFaced(Commander):
-    """It signs ATTACK for all but the last lieutenant, and RETREAT for that one."""
+    """The commander equivocates: it signs RETREAT for the last lieutenant, and ATTACK for the rest."""
 
     @upon(Tick)
     def give_order(self) -> None:
@@ -19,7 +21,7 @@ class TwoFaced(Commander):
 
 
 class Whisperer(Lieutenant):
-    """It passes on what it has got, but only to the first lieutenant."""
+    """The lieutenant relays orders only to the first lieutenant."""
 
     def pass_on(self, orders: tuple[Signed, ...]) -> None:
         for order in orders:

@@ -1,4 +1,4 @@
-"""SM gone wrong: mistakes that are easily made, each in the one rule that it breaks."""
+"""Known bugs of SM; each breaks one rule."""
 
 from typing import get_args
 
@@ -9,8 +9,9 @@ from protocols.synchronous.sm import Lieutenant
 
 @breaks("IC1", search="--corrupt c --forgeries 2")
 class TakesShort(Lieutenant):
-    """It accepts a chain with fewer signatures than there were rounds, when it may be too late to
-    pass it on."""
+    """A lieutenant accepts a chain with fewer signatures than the round number, when it may be too
+    late to relay it.
+    """
 
     def enough(self, chain: list[Pid]) -> bool:
         return len(chain) <= self.r
@@ -18,7 +19,7 @@ class TakesShort(Lieutenant):
 
 @breaks("IC1", search="--corrupt c --forgeries 2")
 class CountsAgain(Lieutenant):
-    """It counts signatures, not signers; but one general may sign twice."""
+    """A lieutenant counts signatures instead of distinct signers, so one general can sign twice."""
 
     def enough(self, chain: list[Pid]) -> bool:
         return len(chain) == self.r
@@ -26,7 +27,7 @@ class CountsAgain(Lieutenant):
 
 @breaks("IC2", search="--corrupt l2 --forgeries 2")
 class AnyoneCommands(Lieutenant):
-    """It does not check who signed first."""
+    """A lieutenant does not check that the first signature is the commander's."""
 
     def proper(self, value: Value, chain: list[Pid]) -> bool:
         return value in get_args(Value) and self.enough(chain)
@@ -34,7 +35,7 @@ class AnyoneCommands(Lieutenant):
 
 @breaks("IC1", search="--timers 0 --crashes 1")
 class KeepsItself(Lieutenant):
-    """It does not pass on what it has got, as if everybody had got the same."""
+    """A lieutenant does not relay orders, as if all lieutenants had received the same one."""
 
     def pass_on(self, orders: tuple[Signed, ...]) -> None:
-        """It tells nobody."""
+        """Relay nothing."""
