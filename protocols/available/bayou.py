@@ -109,7 +109,7 @@ class Client(Role):
 
     @upon(Move)
     def move(self, to: Pid) -> None:
-        """Switch servers and abandon any pending request, which may or may not have taken effect."""
+        """Switch servers and abandon any pending request, whose outcome is then unknown."""
         self.home, self.pending = to, None
         self.cancel_timer(Retry())
 
@@ -169,7 +169,7 @@ class Server(Role):
             self.send(last, to=src)
 
     def learn(self, committed: Iterable[Booking], tentative: Iterable[Booking]) -> None:
-        """Merge bookings into the log and replay it. The primary commits every booking it receives."""
+        """Merge bookings into the log and replay it. The primary commits all new bookings."""
         final = (*self.committed, *committed)
         rest = tuple(sorted({*self.tentative, *tentative} - {*final}))
         if self.primary:

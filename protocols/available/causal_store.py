@@ -64,7 +64,7 @@ class Retry(Timer):
 
 
 class Resync(Timer):
-    """A SYNC may have been lost in a crash of `peer`, which is known to have made `writes` writes."""
+    """A SYNC may have been lost in a crash of `peer`, which has made `writes` writes."""
 
     peer: Pid
     writes: int
@@ -97,7 +97,7 @@ class Client(Role):
 
     @upon(Retry)
     def ask(self) -> None:
-        """Retransmit the pending request, because a replica that crashes forgets waiting requests."""
+        """Retransmit the pending request, because a replica loses waiting requests in a crash."""
         if self.pending is not None:
             self.send(self.pending, to=self.home)
             self.set_timer(Retry())
@@ -114,7 +114,7 @@ class Client(Role):
 
     @upon(Move)
     def move(self, to: Pid) -> None:
-        """Switch replicas and abandon any pending request, which may or may not have taken effect."""
+        """Switch replicas and abandon any pending request, whose outcome is then unknown."""
         self.home = to
         self.pending = None
         self.cancel_timer(Retry())
@@ -227,7 +227,7 @@ class Replica(Role):
         self.answer()
 
     def ready(self, update: Update) -> bool:
-        """Return whether the update is its writer's next one and all its dependencies are applied."""
+        """Return whether the update is its writer's next one and its dependencies are applied."""
         writer = update.stamp[1]
         seen = self.vt | {writer: self.vt.get(writer, 0) + 1}
         return self.is_new(update) and all(n <= seen.get(pid, 0) for pid, n in update.vt.items())
@@ -294,7 +294,7 @@ def setup(n: int = 3, clients: int = 0) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """All nodes may crash, and no message is lost permanently. Strong consistency is not promised."""
+    """All nodes may crash, and links are reliable. Strong consistency is not guaranteed."""
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes),

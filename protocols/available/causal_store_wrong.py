@@ -35,7 +35,7 @@ class LastComes(Replica):
     search="--ask 'p1 Put key=x value=A' --ask 'p1 Get key=x' --timers 0 --crashes 1",
 )
 class ForgetsStore(Replica):
-    """The vector clock is on stable storage but the data is not, so a crash loses applied writes."""
+    """The vector clock is on disk but the data is not, so a crash loses applied writes."""
 
     store: Map[Key, Entry] = Map()
     vt: VectorTime = stable(Map())

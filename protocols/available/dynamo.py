@@ -208,7 +208,7 @@ class Node(Role):
 
     @upon(Again)
     def replace_silent(self) -> None:
-        """On a timeout, also ask a substitute for each owner that has not replied (sloppy quorum)."""
+        """On a timeout, ask a substitute for each owner that has not replied (sloppy quorum)."""
         for client, task in self.tasks.items():
             if self.sloppy and not self.is_done(task):
                 new = self.substitutes(task)
@@ -301,7 +301,7 @@ class Node(Role):
 
     @upon(Compare)
     def descend(self, src: Pid, part: Part, hash: Digest) -> None:
-        """If the Merkle hashes differ, compare both halves of the range; at a leaf, send the keys."""
+        """If the Merkle hashes differ, compare both halves; at a leaf, send the keys."""
         (low, high), mine = part, self.shared(src, part)
         if digest(mine) == hash:
             return
@@ -480,7 +480,7 @@ def converged(system: System) -> Verdict:
 
 @picture(sees=[registers.operations])
 def operations_over_time(system: System) -> Timeline:
-    """Each client's operations over time. Reading siblings, shown as A | B, is intended behavior."""
+    """Each client's operations over time. A read of siblings, shown as A | B, is intended."""
     history = registers.history_of(system.told(registers.operations))
     several = {op.invoked: op.result.values for op in history if isinstance(op.result, Siblings)}
     shown = [

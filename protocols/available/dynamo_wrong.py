@@ -35,7 +35,7 @@ class ForgetsHints(Node):
     search="--set n=3 --set N=2 --set R=1 --set readers=0 --ask 'w1 Put value=A key=y' --timers 2",
 )
 class CountsTwice(Node):
-    """An owner and its substitute both count toward W, although the handoff leaves a single copy."""
+    """An owner and its substitute both count toward W, although the handoff leaves one copy."""
 
     def is_done(self, task: Task) -> bool:
         return len(task.answers) >= (self.W if isinstance(task.request, PutKey) else self.R)

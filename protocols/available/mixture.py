@@ -129,7 +129,7 @@ class Server(Role):
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
-        """Grant a withdrawal if the deposits in the log cover it, so that all servers decide alike."""
+        """Grant a withdrawal if the logged deposits cover it, so that all servers agree."""
         self.slot = slot
         if isinstance(command, Withdrawal) and (command.server, command.number) not in self.done:
             self.done |= {(command.server, command.number)}

@@ -24,7 +24,7 @@ class ChecksBefore(Server):
 
 @breaks("same_payments", search=f"{TWO} --ask 'p1 PayIn amount=1' --ask 'p2 PayOut amount=1'")
 class CountsAll(Server):
-    """The server checks a withdrawal against all its local deposits, which other servers may lack."""
+    """The server checks a withdrawal against its local deposits, which other servers may lack."""
 
     def is_enough(self, amount: int) -> bool:
         return amount <= self.balance()

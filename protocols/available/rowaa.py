@@ -202,7 +202,7 @@ class Client(Role):
                     self.reconcile(pid, back)
 
     def reconcile(self, one: Pid, other: Pid) -> None:
-        """Send the returning server an available server's version, and the reverse if they differ."""
+        """Send the returning server the current version, and send its own back if they differ."""
         mine, its = self.here[one], self.here[other]
         if mine.version[1] == its.version[1]:
             self.missing -= {other}
@@ -248,7 +248,7 @@ class QuorumClient(Client):
 
     @upon(Stored)
     def ack(self, src: Pid, n: Nonce, t: Time = ZERO) -> None:
-        """Count an acknowledgment of this write or a newer one; ignore replies to the first guess."""
+        """Count an acknowledgment of this or a newer write; ignore replies to the first guess."""
         if n == self.n and t >= self.timestamp():
             self.found = max(self.found, (t, None), key=timestamp)
             super().ack(src, n, t)

@@ -132,7 +132,7 @@ class Member(Broadcaster):
                 self.send(Install(view, self.members, self.union()), to=self.members)
 
     def union(self) -> Log:
-        """Return the longest log, then the other ordered messages, then the rest in a fixed order."""
+        """Return the longest log, then the other ordered messages, then the rest, sorted."""
         reports = self.reports.values()
         log = max((report.log for report in reports), key=len)
         places = {item: place for report in reports for item, place in report.placed.items()}
@@ -151,7 +151,7 @@ class Member(Broadcaster):
 
     @upon(Installed)
     def count(self, src: Pid, view: int) -> None:
-        """Resume only after all members have installed the view, so that no message arrives early."""
+        """Resume once all members have installed the view, so that no message arrives early."""
         if view == self.view:
             self.installed |= {src}
             if len(self.installed) == len(self.members):

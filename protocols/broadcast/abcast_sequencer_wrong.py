@@ -20,7 +20,7 @@ class IgnoresGaps(Process):
 
 @breaks("uniform_total_order", search=f"--set uniform=true {NEW_VIEW}")
 class OneAckIsEnough(Uniform):
-    """The sequencer counts its own copy as stable, and delivers a message that no other may have."""
+    """The sequencer declares a message stable after one acknowledgment, which may be its own."""
 
     @upon(Ack)
     def acknowledge(self, src: Pid, view: int, place: Place) -> None:

@@ -32,7 +32,7 @@ class Final(Message, label="FINAL"): view: int; item: Item; place: Place
 
 
 class Process(Member):
-    """A process that proposes a timestamp for each message, and delivers in final timestamp order."""
+    """A process that proposes timestamps, and delivers messages in final timestamp order."""
 
     highest: int = 0  # the highest timestamp that it has seen
     proposed: Map[Item, Place] = Map()  # its proposals for messages that are not final yet
@@ -65,7 +65,7 @@ class Process(Member):
 
     @upon(Final)
     def finish(self, src: Pid, view: int, item: Item, place: Place) -> None:
-        """Record the final timestamp, and deliver the message once no pending one can precede it."""
+        """Record the final timestamp, and deliver once no pending message can come first."""
         if self.is_new(view, item):
             self.highest = max(self.highest, place[0])
             self.proposed = self.proposed.without(item)

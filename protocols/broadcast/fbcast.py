@@ -42,7 +42,7 @@ class Process(Role):
 
     @upon(FB)
     def hear(self, src: Pid, seq: int, m: Payload) -> None:
-        """Add the message to the hold-back queue, then deliver its sender's messages in sequence."""
+        """Queue the message, then deliver its sender's messages in sequence, up to any gap."""
         if seq > self.last.get(src, 0):
             self.held |= {(src, seq): m}
         while (ready := (src, self.next(src))) in self.held:

@@ -7,7 +7,7 @@ from protocols.broadcast.fbcast import FB, Process
 
 @breaks("fifo")
 class TakesNewer(Process):
-    """A process delivers any message that is newer than the last one, and so skips late messages."""
+    """A process delivers any message newer than the last one, and so skips late messages."""
 
     @upon(FB)
     def hear(self, src: Pid, seq: int, m: Payload) -> None:
@@ -18,7 +18,7 @@ class TakesNewer(Process):
 
 @breaks("agreement")
 class OneCount(Process):
-    """A process uses one counter for all senders, so it waits for sequence numbers that never come."""
+    """A process uses one counter for all senders, so it waits for numbers that never come."""
 
     def next(self, sender: Pid) -> int:
         return sum(self.last.values()) + 1

@@ -95,7 +95,7 @@ class Account(Role):
 
     @upon(Transfer)
     def receive(self, src: Pid, amount: int) -> None:
-        """Credit the amount, and add it to the channel state of each snapshot still recording it."""
+        """Credit the amount, and add it to each snapshot that is still recording the channel."""
         self.balance += amount
         self.got |= {src: self.got.get(src, 0) + amount}
         for snapshot, state in self.recordings.items():

@@ -139,6 +139,6 @@ def in_order(system: System) -> Verdict:
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def tie(system: System) -> Verdict:
-    """Two requests have the same timestamp: both are in every queue, and the lower process enters."""
+    """Two requests with the same timestamp are in both queues, and the lower process enters."""
     one, two, *_ = system.up(Process)
     return one.phase == "inside" and one.requests == two.requests == Map({"p1": 1, "p2": 1})

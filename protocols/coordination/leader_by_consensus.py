@@ -4,9 +4,10 @@ Promise  No process ever follows two leaders, and no two processes follow differ
          any delays and crashes. If consensus terminates, a leader is elected.
 How      A process that notices that there is no leader proposes itself. The decided name is the
          leader.
-Beside   The reverse reduction also works, as long as the leader stays up: see *Consensus by a
-         leader*. Because this election solves consensus, FLP applies to it: with unbounded delays
-         and one possible crash, no deterministic protocol is guaranteed to terminate.
+Beside   The reverse reduction also works, as long as the leader stays up: see
+         `consensus/leader_consensus`. Because this election solves consensus, FLP applies to it:
+         with unbounded delays and one possible crash, no deterministic protocol is guaranteed to
+         terminate.
 Once     The election is permanent. If the leader crashes, there is none. Electing another requires
          ruling out that the old one returns as leader, which takes a term for each leader, as in
          Raft.

@@ -240,7 +240,7 @@ def setup(
     patience: Instant = Instant(8),
     order: Layers = Layers("replication/multi_paxos"),
 ) -> Nodes:
-    """Clients c1.., and servers over a replicated log. A client sends a KEEPALIVE every `patience`."""
+    """Servers over a replicated log, and clients c1.. that send a KEEPALIVE every `patience`."""
     if clients < 1 or not 0 < patience < term or not 0 <= rho < 1:
         raise ValueError("need clients >= 1, 0 < patience < term and 0 <= rho < 1")
     if not all(Submit in log.handlers for log in order.values()):

@@ -121,7 +121,7 @@ class Process(exclusion.Competitor):
 
     @upon(Had)
     def count(self, src: Pid, ring: Ring, had: bool) -> None:
-        """Regenerate the token if no member has held it: the old one is lost or will be rejected."""
+        """Regenerate the token if no member has held it: the old one is lost or invalid."""
         self.join(ring)
         if ring == self.ring:
             self.had |= {src: had}

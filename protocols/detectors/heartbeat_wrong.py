@@ -15,7 +15,7 @@ class ShortTimeout(Process):
 
 @breaks("accuracy", search="--set n=2 --crashes 1 --horizon 16")
 class SameLife(Process):
-    """A restarted process keeps its incarnation number, so its heartbeats are discarded as stale."""
+    """A restarted process keeps its incarnation number, so its heartbeats look stale."""
 
     def recover(self) -> None:
         self.start()

@@ -152,7 +152,7 @@ def setup(
     p1: Plan = "faithful",
     others: Plan = "faithful",
 ) -> Nodes:
-    """Actors p1 to pn, every pair of which meets `cycles` times, and the plans of p1 and the rest."""
+    """Actors p1 to pn, each pair meeting `cycles` times, and the plans of p1 and the rest."""
     if min(b, c, D) < 0:
         raise ValueError("b, c and D must not be negative")
     if n < 4 or n % 2 or cycles < 1 or every < 1:
@@ -197,7 +197,7 @@ def guilty(system: System) -> Verdict:
 
 @eventually("RA.L1", lasting=False, label="Complete dissemination")
 def spread(system: System) -> Verdict:
-    """Every update has been delivered: each honest actor received a nonempty update in every round."""
+    """Every honest actor has received a nonempty update in every round."""
     return all(len(actor.useful) == actor.rounds for actor in system.correct(Actor))
 
 

@@ -14,7 +14,7 @@ class IgnoresCredits(Sender):
 
 @breaks("fair", search="--timers 0")
 class StartsOver(Switch):
-    """The switch always starts with the first sender, which turns round robin into strict priority."""
+    """The switch always starts with the first sender, which turns round robin into priority."""
 
     def rank(self, packet: Packet) -> int:
         return self.senders.index(packet.sender)

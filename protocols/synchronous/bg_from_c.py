@@ -71,7 +71,7 @@ class Commander(General, byzantine.Commander):
         self.told = value
 
     def begin(self) -> None:
-        """Send the order and decide it, and take part in consensus to help the lieutenants agree."""
+        """Send the order and decide it, then join consensus to help the lieutenants agree."""
         self.send(Order(self.told), to=self.generals[1:])
         self.output(Decided(self.told))
         if self.process is not None:
@@ -113,7 +113,7 @@ def generals(c: Mapping[Pid, Role], p: tuple[Pid, ...]) -> list[General]:
 
 
 def model(nodes: Nodes) -> Model:
-    """The inner protocol adds its own assumptions. Without the commander it has one general fewer."""
+    """The inner protocol adds its own assumptions, and may run without the commander."""
     idle = any(node.process is None for node in nodes if isinstance(node, General))
     bearable = (len(nodes) - 2) // 3 if idle else len(nodes)
     return Model(timing="rounds", crashes=len(nodes), byzantine=bearable, recovery=False)

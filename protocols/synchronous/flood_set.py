@@ -68,7 +68,7 @@ class Process(Role):
 
     @upon(Vals)
     def learn(self, src: Pid, r: int, W: frozenset[Value]) -> None:
-        """Merge the values of the current round. Ignore late ones, which others may never receive."""
+        """Merge the values of this round. Ignore late ones, which others may never receive."""
         if r == self.r:
             self.W |= W
 

@@ -70,7 +70,7 @@ def setup(n: int = 4, m: int = 1, bg: Layers = Layers("synchronous/om")) -> Node
 
 
 def generals(bg: Mapping[Pid, Role]) -> list[General]:
-    """Return the generals, with each renamed to the commander (the first node) of its own instance."""
+    """Return the generals, each in the role of the commander in its own instance."""
     p = pids("p", len(bg))
     parts: dict[Pid, dict[Pid, Role]] = {pid: {} for pid in p}
     for leader in p:

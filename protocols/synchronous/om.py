@@ -148,7 +148,7 @@ def setup(n: int = 4, m: int = 1) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Synchronous rounds, reliable links, and up to m traitors, fewer than a third of the generals."""
+    """Synchronous rounds, reliable links, and up to m traitors, with n > 3m."""
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     return Model(timing="rounds", byzantine=m, resilience=3, recovery=False)
 
@@ -204,7 +204,7 @@ def who_told_whom(system: System) -> Table:
 
 @showpiece(first=["corrupt c two_faced"])
 def two_faced(system: System) -> Verdict:
-    """The commander equivocates: it has ordered some lieutenants to attack and others to retreat."""
+    """The commander equivocates: it orders some lieutenants to attack and others to retreat."""
     [commander] = system.all(Commander)
     orders = {l.heard.get((commander.pid,)) for l in system.correct(Lieutenant)} - {None}
     return commander not in system.correct(Commander) and len(orders) > 1

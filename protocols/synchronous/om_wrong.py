@@ -28,7 +28,7 @@ class CountsItself(Lieutenant):
 
 @breaks("IC1", search="--corrupt c --forgeries 3")
 class TakesLate(Lieutenant):
-    """A lieutenant accepts an order that is a round late, after it has already relayed the default."""
+    """A lieutenant accepts an order that is a round late, after it has relayed the default."""
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:

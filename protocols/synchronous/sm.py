@@ -149,7 +149,7 @@ class TaggingLieutenant(Lieutenant):
 
     @upon(Order)
     def hear(self, src: Pid, order: Signed) -> None:
-        """Accept only orders with authenticators. Those with an invalid MAC were already rejected."""
+        """Accept only orders with authenticators. Invalid MACs have already been rejected."""
         if all(isinstance(proof, Tagged) for proof in signatures(order)):
             super().hear(src, order)
 

@@ -9,7 +9,7 @@ from protocols.synchronous.sm import Commander, Lieutenant, Order
 
 
 class TwoFaced(Commander):
-    """The commander equivocates: it signs RETREAT for the last lieutenant, and ATTACK for the rest."""
+    """The commander equivocates: it signs RETREAT for the last lieutenant, ATTACK for the rest."""
 
     @upon(Tick)
     def give_order(self) -> None:
