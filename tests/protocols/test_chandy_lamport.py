@@ -49,7 +49,7 @@ def test_nobody_pays_what_it_has_not_got() -> None:
 
 
 def test_nobody_begins_with_debts() -> None:
-    with pytest.raises(BadInput, match="it takes two accounts, and no debts"):
+    with pytest.raises(BadInput, match="n must be at least 2, and money must not be negative"):
         session(NAME, {"money": -1})
 
 

@@ -340,12 +340,12 @@ def test_a_ping_of_an_earlier_life_has_no_answer_in_this_one() -> None:
     ("name", "setup", "why"),
     [
         ("heartbeat", {"timeout": 12}, "the timeout must be above 12"),
-        ("heartbeat", {"rho": 1}, "clocks that go on"),
-        ("ping_ack", {"period": 4}, "must be above 4, or the living are suspected"),
-        ("fixed_timeout", {"retries": 0}, "retries must be above 0"),
-        ("omega", {"delta": 0}, "must be above 0"),
-        ("recovery_notice", {"n": 0}, "there must be a process"),
-        ("scripted", {"n": 0}, "there must be a process"),
+        ("heartbeat", {"rho": 1}, "0 <= rho < 1"),
+        ("ping_ack", {"period": 4}, "must be above 4 to avoid false suspicions"),
+        ("fixed_timeout", {"retries": 0}, "retries must be at least 1"),
+        ("omega", {"delta": 0}, "must be positive"),
+        ("recovery_notice", {"n": 0}, "n must be at least 1"),
+        ("scripted", {"n": 0}, "n must be at least 1"),
     ],
 )
 def test_times_and_sizes_that_make_no_sense_are_refused(

@@ -55,5 +55,5 @@ def test_where_delays_are_bounded_a_late_message_is_outside() -> None:
 
 
 def test_a_link_needs_two_ends() -> None:
-    with pytest.raises(BadInput, match="two ends"):
+    with pytest.raises(BadInput, match="n must be at least 2"):
         session(NAME, {"n": 1})

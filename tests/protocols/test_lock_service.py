@@ -56,7 +56,7 @@ def test_each_keepalive_costs_2_messages_more_than_the_log() -> None:
 
 
 def test_a_client_must_be_heard_of_within_its_term() -> None:
-    with pytest.raises(BadInput, match="heard of more than once in a term"):
+    with pytest.raises(BadInput, match="0 < patience < term"):
         session(NAME, {"patience": 20})
 
 

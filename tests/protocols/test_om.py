@@ -331,7 +331,7 @@ def test_a_command_comes_too_late_when_the_order_is_given() -> None:
 
 @pytest.mark.parametrize("sizes", [{"n": 1}, {"m": -1}])
 def test_no_army_without_a_lieutenant(sizes: dict[str, int]) -> None:
-    with pytest.raises(BadInput, match="at least one lieutenant"):
+    with pytest.raises(BadInput, match="n must be at least 2"):
         session("synchronous/om", sizes)
 
 

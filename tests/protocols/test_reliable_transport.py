@@ -90,5 +90,5 @@ def test_a_message_of_the_new_receiver_tells_the_sender_as_well() -> None:
     [{"n": 1}, {"window": 0}, {"window": 2, "numbers": 2}, {"numbers": 3, "selective": True}],
 )
 def test_what_can_not_work_is_refused(setup: dict[str, Any]) -> None:
-    with pytest.raises(BadInput, match="it takes 2 ends and a window"):
+    with pytest.raises(BadInput, match="need n >= 2, window >= 1"):
         session(NAME, setup)

@@ -246,5 +246,5 @@ def test_who_hears_nothing_retreats() -> None:
 
 @pytest.mark.parametrize("sizes", [{"n": 1}, {"m": -1}])
 def test_no_army_without_a_lieutenant(sizes: dict[str, int]) -> None:
-    with pytest.raises(BadInput, match="at least one lieutenant"):
+    with pytest.raises(BadInput, match="n must be at least 2"):
         session("synchronous/sm", sizes)
