@@ -85,7 +85,7 @@ PICTURES = (
         "synchronous/om1_n4_commander",
         SIZE,
         ("space",) * 7,
-        ("The treacherous commander", "byzantine 1/1, n=4 > 3f", "c commander ☠ corrupt",
+        ("An equivocating commander", "byzantine 1/1, n=4 > 3f", "c commander ☠ corrupt",
          "l3 > l1", "Order RETREAT · via c>l3", "~ m4", "edit m3 value=RETREAT"),
     ),
     Picture(

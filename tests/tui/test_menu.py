@@ -173,5 +173,5 @@ def test_everything_that_can_be_played_is_on_the_shelf() -> None:
 @on_screen
 async def test_how_a_scenario_ends_is_told_in_words() -> None:
     async with starting(Playground(), size=(200, 60)) as d:
-        await d.type("treacherous commander")
+        await d.type("an equivocating commander")
         assert "delays 2 · outside nothing" in d.text() and "{'Order" not in d.text()

@@ -236,7 +236,7 @@ async def test_a_node_alone_on_a_small_screen_has_all_of_its_frame() -> None:
 @on_screen
 async def test_the_title_names_the_protocol_where_there_is_room_for_all_of_it() -> None:
     async with playing("synchronous/om1_n4_commander", (90, 40)) as d:
-        assert d.text().splitlines()[0].startswith(" The treacherous commander   ")
+        assert d.text().splitlines()[0].startswith(" An equivocating commander   ")
         await d.pilot.resize_terminal(160, 40)
         await d.pilot.pause()
         assert "commander · synchronous/om " in d.text().splitlines()[0]

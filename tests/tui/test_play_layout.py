@@ -196,7 +196,7 @@ async def test_the_keys_stay_with_their_pane_whatever_the_size() -> None:
 async def test_a_name_that_finds_no_room_in_the_title_is_left_out() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
         title = d.text().splitlines()[0]
-        assert title.startswith(" The treacherous commander  ") and "byzantine 0/1" in title
+        assert title.startswith(" An equivocating commander  ") and "byzantine 0/1" in title
     async with playing("synchronous/om1_n4_commander", (160, 40)) as d:
         assert " · synchronous/" in d.text().splitlines()[0]
 
