@@ -182,7 +182,7 @@ def gossip(flights: int, events: int) -> None:
     times = -(-each // 1_000)
     session = Session(protocol, {"n": NODES, "each": each // times, "times": times})
     session.say(f"run fifo {events}")
-    Playground(game=OpenSession(session, None, Journal.begin(session, None))).run()
+    Playground(opened=OpenSession(session, None, Journal.begin(session, None))).run()
 
 
 # ---- measuring

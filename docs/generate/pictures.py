@@ -121,7 +121,7 @@ def opened(name: str, folder: Path) -> Iterator[Playground]:
     playback = Playback(scenario.load(scenarios.find(name))) if scenarios.exists(name) else None
     session = playback.session if playback else Session(catalog.load(name))
     journal = Journal.begin(session, playback, folder)
-    yield Playground(game=OpenSession(session, playback, journal))
+    yield Playground(opened=OpenSession(session, playback, journal))
     journal.close()
 
 

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
         play,
         presenter,
     )
-    from playground.tui.session import open_session as game
+    from playground.tui.session import open_session
     from playground.tui.session.open_session import OpenSession
 else:
     lanes = later("playground.side_by_side.compare")
@@ -54,7 +54,7 @@ else:
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")
     presenter = later("playground.tui.screens.presenter")
-    game = later("playground.tui.session.open_session")
+    open_session = later("playground.tui.session.open_session")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
     pages = later("playground.tui.dialogs.pages")
     pick_screen = later("playground.tui.dialogs.pick_screen")
@@ -76,7 +76,7 @@ class Playground(BaseApp):
 
     def __init__(
         self,
-        game: OpenSession | None = None,
+        opened: OpenSession | None = None,
         config: Config | None = None,
         lanes: SideBySide | None = None,
         first: Callable[[], Screen[None]] | None = None,
@@ -88,7 +88,7 @@ class Playground(BaseApp):
         config.
         """
         super().__init__(config)
-        self.game = game
+        self.opened = opened
         self._covered: list[OpenSession | None] = []  # sessions below a lane or an example
         self._lanes = lanes
         self._makes_first = first
@@ -102,7 +102,7 @@ class Playground(BaseApp):
 
     async def on_event(self, event: events.Event) -> None:
         """End any step animation on a key press or a click."""
-        if self.game is not None and isinstance(event, events.Key | events.MouseDown):
+        if self.opened is not None and isinstance(event, events.Key | events.MouseDown):
             for screen in self.screen_stack:
                 if steps := getattr(screen, "steps", None):
                     steps.end()
@@ -123,8 +123,8 @@ class Playground(BaseApp):
         return screen
 
     def _first(self) -> Screen[None]:
-        if self.game is not None:
-            return play.Play(self.game)
+        if self.opened is not None:
+            return play.Play(self.opened)
         if self._makes_first is not None:
             return self._makes_first()
         return compare.Compare(self._lanes) if self._lanes is not None else menu.Menu()
@@ -143,7 +143,7 @@ class Playground(BaseApp):
             elif event.book.kind == "continue":
                 self._resume(journal.resuming(Path(name)))
             else:
-                self._begin(game.OpenSession.open(name, until))
+                self._begin(open_session.OpenSession.open(name, until))
         except BadInput as error:
             self.notify(visible(str(error)), severity="error", markup=False)
 
@@ -154,9 +154,9 @@ class Playground(BaseApp):
         """Replace the topmost session; whatever it covers stays."""
         while not isinstance(self.screen, play.Play):
             self.pop_screen()
-        self._close_game()
+        self._close_session()
         lecture_place.pause()
-        self.game = event.opened
+        self.opened = event.opened
         self.switch_screen(play.Play(event.opened))
         self.clear_notifications()
         if event.details:
@@ -170,8 +170,8 @@ class Playground(BaseApp):
     @property
     def _shown(self) -> OpenSession | compare.Compare | course.CourseScreen | None:
         """The session or screen that may be part of a course."""
-        if self.game is not None:
-            return self.game
+        if self.opened is not None:
+            return self.opened
         screen = self.screen_stack[0]
         return screen if isinstance(screen, compare.Compare | course.CourseScreen) else None
 
@@ -209,7 +209,7 @@ class Playground(BaseApp):
             elif comparisons.exists(str(script)):
                 screen = compare.Compare(lanes.SideBySide(script), part)
             else:
-                opened = game.OpenSession.open(str(script), until=0)
+                opened = open_session.OpenSession.open(str(script), until=0)
                 opened.place = part
                 screen = play.Play(opened)
         except BadInput as error:
@@ -217,8 +217,8 @@ class Playground(BaseApp):
             return
         if not isinstance(self.screen, course.CourseScreen):  # a text page keeps the mode
             self._lecturing = isinstance(self.screen, presenter.Presenter)
-        self._close_game()
-        self.game = opened
+        self._close_session()
+        self.opened = opened
         self._put(screen)
         if self._lecturing and isinstance(screen, play.Play | compare.Compare):
             screen.call_later(screen.action_lecture)  # before any key that was typed ahead
@@ -231,7 +231,7 @@ class Playground(BaseApp):
         self.switch_screen(screen)
 
     def _begin(self, opened: OpenSession) -> None:
-        self.game = opened
+        self.opened = opened
         self._put(play.Play(opened))
 
     def on_menu_left(self) -> None:
@@ -245,7 +245,7 @@ class Playground(BaseApp):
 
     def _resume(self, resuming: LongTask[Resumed]) -> None:
         if long_run_screen.soon(resuming):
-            self._begin(game.OpenSession.resumed(resuming))
+            self._begin(open_session.OpenSession.resumed(resuming))
         else:
             self._wait_for(resuming)
 
@@ -253,14 +253,14 @@ class Playground(BaseApp):
         """Resume a session behind a progress dialog."""
 
         def over(_: str | None) -> None:
-            self.call_later(lambda: self._begin(game.OpenSession.resumed(resuming)))
+            self.call_later(lambda: self._begin(open_session.OpenSession.resumed(resuming)))
 
         esc = long_run_screen.stops(key_of("menu"), "returns to the menu")
         self.push_screen(long_run_screen.LongRunScreen(resuming, esc), over)
 
     def on_compare_opened(self, event: compare.Compare.Opened) -> None:
         """Open a lane as its own session; `menu` returns to the comparison."""
-        lane = game.OpenSession.of_lane(event.title, event.session, event.past)
+        lane = open_session.OpenSession.of_lane(event.title, event.session, event.past)
         self._cover_with(lane, "the comparison")
 
     def action_explain(self, term: str) -> None:
@@ -276,11 +276,11 @@ class Playground(BaseApp):
         if isinstance(self.screen, play.Play):
             self.screen.auto.pause()
             self.screen.show_title()
-        self._cover_with(game.OpenSession.example(name), "where you were")
+        self._cover_with(open_session.OpenSession.example(name), "where you were")
 
     def _cover_with(self, opened: OpenSession, below: str) -> None:
-        self._covered.append(self.game)
-        self.game = opened
+        self._covered.append(self.opened)
+        self.opened = opened
         self.push_screen(play.Play(opened))
         self.notify(f"{key_of('menu')} returns to {below}", markup=False)
 
@@ -299,15 +299,17 @@ class Playground(BaseApp):
         later.
         """
         if self._covered:
-            self._close_game()
-            self.game = self._covered.pop()
+            self._close_session()
+            self.opened = self._covered.pop()
             self.clear_notifications()
             self.pop_screen()
             return
         lecture_place.pause()
         shown = self._shown
-        self._came_from_session = self.game is not None and self.game.session.history.branch.tip > 0
-        self._close_game()  # before the menu looks for what can be continued
+        self._came_from_session = (
+            self.opened is not None and self.opened.session.history.branch.tip > 0
+        )
+        self._close_session()  # before the menu looks for what can be continued
         if isinstance(shown, compare.Compare) and shown.place is None:
             self.push_screen(menu.Menu(_entry_of(shown)))
         elif shown is None or shown.place is None or isinstance(shown, course.Contents):
@@ -315,10 +317,10 @@ class Playground(BaseApp):
         else:
             self.switch_screen(course.Contents(shown.place))
 
-    def _close_game(self) -> None:
-        if self.game is not None:
-            self.game.close()
-            self.game = None
+    def _close_session(self) -> None:
+        if self.opened is not None:
+            self.opened.close()
+            self.opened = None
 
 
 def _entry_of(shown: OpenSession | compare.Compare | course.CourseScreen | None) -> str:

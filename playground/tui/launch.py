@@ -20,13 +20,13 @@ if TYPE_CHECKING:
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, notes
-    from playground.tui.session import open_session as game
+    from playground.tui.session import open_session
 else:
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")
     notes = later("playground.tui.screens.notes")
     audience = later("playground.tui.screens.audience")
-    game = later("playground.tui.session.open_session")
+    open_session = later("playground.tui.session.open_session")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
 
 Follower = Literal["notes", "audience"]
@@ -66,16 +66,16 @@ def run(
     elif resume:
         app = _resumed(last_left(), config)
     else:
-        opened = game.OpenSession.open(name, until, setup) if name else None
-        app = Playground(game=opened, config=config)
+        opened = open_session.OpenSession.open(name, until, setup) if name else None
+        app = Playground(opened=opened, config=config)
     status = app.run()
-    if app.game is not None:
-        app.game.close()
+    if app.opened is not None:
+        app.opened.close()
     if app.broken:
         where = (
             f"the details are in {app.crash}" if app.crash else "no crash report could be written"
         )
-        further = " `playground --resume` continues the run." if app.game is not None else ""
+        further = " `playground --resume` continues the run." if app.opened is not None else ""
         sys.stderr.write(f"playground: internal error; {where}.{further}\n")
         return BUG
     return status or 0
@@ -84,5 +84,5 @@ def run(
 def _resumed(resuming: LongTask[Resumed], config: Config) -> Playground:
     """Return an app with the resumed session, or with a progress dialog if resuming is slow."""
     if long_run_screen.soon(resuming):
-        return Playground(game=game.OpenSession.resumed(resuming), config=config)
+        return Playground(opened=open_session.OpenSession.resumed(resuming), config=config)
     return Playground(resuming=resuming, config=config)

@@ -60,7 +60,7 @@ class Driver:
 
     @property
     def session(self) -> Session:
-        return self.play.game.session
+        return self.play.opened.session
 
     @property
     def step(self) -> int:
@@ -125,7 +125,7 @@ async def playing(
     name: str = DUEL, size: tuple[int, int] = (120, 40), until: int | None = 0
 ) -> AsyncIterator[Driver]:
     """A scenario or protocol on the screen; from its beginning, if nothing else is said."""
-    async with starting(Playground(game=OpenSession.open(name, until)), size) as driver:
+    async with starting(Playground(opened=OpenSession.open(name, until)), size) as driver:
         yield driver
 
 
@@ -140,5 +140,5 @@ async def starting(app: Playground, size: tuple[int, int] = (120, 40)) -> AsyncI
     async with app.run_test(size=size, notifications=True) as pilot:
         await pilot.pause()
         yield Driver(app, pilot)
-    if app.game is not None:
-        app.game.close()
+    if app.opened is not None:
+        app.opened.close()

@@ -49,7 +49,7 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
         for command in ("run fifo 5", "crash a1", "undo 3", "crash a2"):
             await lecturer.command(command)
         await follower.until(lambda: "crash a2" in follower.text(), 30)
-        assert follower.app.screen.game.session.world == lecturer.session.world
+        assert follower.app.screen.opened.session.world == lecturer.session.world
 
 
 def test_a_lecture_ends_with_its_process() -> None:

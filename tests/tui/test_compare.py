@@ -128,8 +128,8 @@ async def test_a_lane_is_played_on_by_itself_and_left_as_it_was() -> None:
         screen = d.app.screen_stack[-2]
         assert isinstance(screen, Compare)
         lane = screen.side_by_side.sessions["Paxos"].state
-        assert d.app.game is not None
-        assert d.app.game.session.world == lane.world
+        assert d.app.opened is not None
+        assert d.app.opened.session.world == lane.world
         await d.press("s", "m")
         await d.pilot.pause()
         assert d.where == "Compare"
@@ -141,8 +141,8 @@ async def test_a_lane_that_is_played_on_can_be_resumed() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space", "3", "enter", "s")
         await d.pilot.pause()
-        assert d.app.game is not None
-        world = d.app.game.session.world
+        assert d.app.opened is not None
+        world = d.app.opened.session.world
     [path] = folder().glob("*.journal")
     assert journal.resume(path).session.world == world
 
@@ -175,8 +175,8 @@ async def test_a_lane_is_opened_after_a_long_run_and_is_resumed_as_that_run() ->
         await d.until(lambda: d.where == "Compare" and min(steps(d)) > 800)
         await d.press("enter")
         await d.until(lambda: d.where == "Play")
-        assert d.app.game is not None
-        session = d.app.game.session
+        assert d.app.opened is not None
+        session = d.app.opened.session
         assert len(session.history.branches) == 1
         await d.press("u", "s")
         state = session.state

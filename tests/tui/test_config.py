@@ -32,7 +32,7 @@ def wish(text: str) -> Config:
 @on_screen
 async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
     config = wish('theme = "playground-light"\n[keys]\n"message.drop" = "delete,X"\n')
-    async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
+    async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         assert d.app.theme == "playground-light"
         await d.press("space", "x")
         assert d.log()[-1] != "drop m7"
@@ -47,7 +47,7 @@ async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
 @on_screen
 async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
     config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.ask" = "J"\n')
-    async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
+    async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         for words in (
             "N starts the script.",
             "N continues the script",
@@ -64,7 +64,7 @@ async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
 async def test_keys_are_known_by_their_place_and_however_a_terminal_names_them() -> None:
     """On a Cyrillic keyboard, `ч` is where others have `x`; and ctrl+space often sends ctrl+@."""
     config = wish('[keys]\n"run.step" = "ctrl+space"\n"time.undo" = "ctrl+alt+left"\n')
-    async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
+    async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         await d.press("space", "ч")
         assert d.log()[-1] == "drop m7"
         await d.press("ctrl+@")
@@ -143,7 +143,7 @@ def test_every_key_that_is_printed_can_be_written_so() -> None:
 @on_screen
 async def test_keys_of_actions_need_no_quotation_marks_and_may_be_characters() -> None:
     config = wish('[keys]\nmessage.drop = "%"\n"time.undo" = ["^u", "E"]\n')
-    async with starting(Playground(game=OpenSession.open(DUEL, 0), config=config)) as d:
+    async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         await d.press("space", "percent_sign")
         assert d.log()[-1].startswith("drop ") and "% drop" in d.text().splitlines()[-1]
         await d.press("ctrl+u", "E")

@@ -32,11 +32,11 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
         assert "Read this." in d.text() and d.where == "Page"
         await d.press("space")
         assert d.where == "Play"
-        while d.play.game.scripted or d.play.story.open:
+        while d.play.opened.scripted or d.play.story.open:
             await d.press("space")
-        assert not d.notices() and d.play.game.following is not None
+        assert not d.notices() and d.play.opened.following is not None
         await d.press("space")
-        assert d.where == "Compare" and d.app.game is None
+        assert d.where == "Compare" and d.app.opened is None
         await d.press("m")
         assert d.where == "Contents" and "▸   3′  Three generals" in d.text()
         await d.press("m")

@@ -28,7 +28,7 @@ BROKEN = """
 from playground.tui.screens.play import Play
 def sync(self, *steps, sync=Play.sync, **more):
     sync(self, *steps, **more)
-    if self.game.session.state.step:
+    if self.opened.session.state.step:
         raise RuntimeError("boom [red]")
 Play.sync = sync
 """

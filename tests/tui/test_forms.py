@@ -109,7 +109,7 @@ async def test_a_run_waits_for_whoever_fills_in_a_form() -> None:
         assert d.where == "FormScreen" and d.step == there
         await d.press("enter")
         await d.until(lambda: d.step > there + 1)
-        assert d.play.game.session.history.at(there + 1).world.down
+        assert d.play.opened.session.history.at(there + 1).world.down
 
 
 @on_screen

@@ -248,7 +248,7 @@ async def test_it_waits_while_something_lies_over_it_and_ends_with_the_script() 
         lecturing._go_on()
         assert d.step == 0
         await d.press("escape")
-        script = d.play.game.playback
+        script = d.play.opened.playback
         assert script is not None
         for _ in range(11 + len([each for each in script.scenario.step if each.ask])):
             assert lecture(d)._auto is not None
@@ -296,7 +296,7 @@ async def test_of_a_step_that_fails_on_the_way_the_audience_sees_what_was_done()
 @on_screen
 async def test_a_presenter_goes_back_from_a_step_that_only_asks_and_over_it() -> None:
     async with playing("commit/tpc_happy", SMALL) as d:
-        script = d.play.game.playback
+        script = d.play.opened.playback
         assert script is not None and not script.scenario.step[3].do
         await d.press("L", "space", "space", "space")
         there = d.step
@@ -358,7 +358,7 @@ async def test_the_audience_sees_that_a_goal_is_blocked_and_steps_that_clash_are
         await d.until(lambda: "⊘" in d.text() and "blocked" in d.text())
     async with playing("consensus/px_decide_on_accept", SMALL) as d:
         await d.press("L")
-        while d.play.game.scripted:
+        while d.play.opened.scripted:
             await d.press("space")
         assert "is violated since step" in d.text()
         await d.press("o")
@@ -389,7 +389,7 @@ async def test_a_script_that_comes_to_something_else_than_it_tells_says_so() -> 
 async def test_at_the_end_of_the_script_the_presenter_is_told_so() -> None:
     async with playing("consensus/px_happy", SMALL) as d:
         await d.press("L")
-        while d.play.game.scripted:
+        while d.play.opened.scripted:
             await d.press("space")
         await d.press("space")
         await d.press("r")

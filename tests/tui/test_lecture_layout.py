@@ -19,7 +19,7 @@ async def sweep(name, size):
     async with playing(name, size) as d:
         await d.press("L")
         screen = d.app.screen
-        for _ in d.play.game.playback.play():
+        for _ in d.play.opened.playback.play():
             screen.sync(0)
             large, narration = heights(screen), screen.query_one("#narration")
             assert narration.count() <= large["narration"] and not screen.story.withheld

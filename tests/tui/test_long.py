@@ -74,7 +74,7 @@ def test_a_step_of_a_script_that_is_stopped_is_not_done(tmp_path: Path) -> None:
             assert "step 1 of the script" in d.text()
             await d.press("escape")
             await d.until(lambda: d.where == "Play")
-            assert d.play.game.playback is not None and d.play.game.playback.done == 0
+            assert d.play.opened.playback is not None and d.play.opened.playback.done == 0
             assert f"stopped after {d.step:,} steps" in d.notices() and d.step > 1
             assert d.log() == ["step", f"seed 7 random {d.step - 1}"]
             await d.press("U")
@@ -138,7 +138,7 @@ def test_a_step_of_a_script_comes_to_its_end_in_parts(tmp_path: Path) -> None:
             await d.press("space")
             await d.until(lambda: d.where == "Play" and "It begins." in d.text())
             assert d.session.state == whole.session.state
-            assert d.play.game.playback is not None and d.play.game.playback.done == 1
+            assert d.play.opened.playback is not None and d.play.opened.playback.done == 1
             await d.press("U")
             assert d.step == 0
 
@@ -157,7 +157,7 @@ def test_in_a_lecture_too(tmp_path: Path) -> None:
             await d.press("escape")
             await d.until(lambda: d.where == "Lecture")
             assert "this step of the script is incomplete" in d.notices()
-            assert d.play.game.playback is not None and d.play.game.playback.done == 0
+            assert d.play.opened.playback is not None and d.play.opened.playback.done == 0
             assert "▶ auto" not in d.text()
             await d.press("escape")
             assert d.step > 0
@@ -207,8 +207,8 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
 @on_screen
 async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
     session = Session(load(str(ROOT / "benchmarks/gossip.py")), {"n": 7, "each": 143, "times": 10})
-    game = OpenSession(session, None, journal.Journal.begin(session, None))
-    async with starting(Playground(game=game)) as d, heard():
+    opened = OpenSession(session, None, journal.Journal.begin(session, None))
+    async with starting(Playground(opened=opened)) as d, heard():
         assert len(session.state.flights) > 10_000
         await d.press("A", "x")
         await d.until(lambda: d.where == "Play" and not session.state.flights)

@@ -92,7 +92,7 @@ async def test_what_was_saved_in_this_folder_stands_in_the_menu() -> None:
         await d.type("my_run")
         assert "▸   Paxos, continued" in d.text() and "Expected result:" in d.text()
         await d.press("enter")
-        assert d.play.game.scripted
+        assert d.play.opened.scripted
         await d.press("m")
         assert "▸   Paxos, continued  my_run.toml" in d.text()
 

@@ -52,7 +52,7 @@ class Scene(NamedTuple):
             return Playground(config=config)
         if comparisons.exists(self.opens):
             return Playground(config=config, lanes=SideBySide(comparisons.find(self.opens)))
-        return Playground(config=config, game=OpenSession.open(self.opens, until=0))
+        return Playground(config=config, opened=OpenSession.open(self.opens, until=0))
 
     async def play(self, d: Driver) -> None:
         await self._press(d, self.keys)
@@ -159,8 +159,8 @@ def test_looks_as_it_did(
     try:
         assert snap_compare(app, terminal_size=size, run_before=play), "see snapshot_report.html"
     finally:
-        if app.game is not None:
-            app.game.close()
+        if app.opened is not None:
+            app.opened.close()
 
 
 def test_each_picture_is_of_a_scene_and_all_are_small(pytestconfig: pytest.Config) -> None:

@@ -23,7 +23,7 @@ from tests.tui.driver import DUEL, on_screen, playing
 @on_screen
 async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path) -> None:
     async with playing() as d:
-        while d.play.game.scripted:
+        while d.play.opened.scripted:
             d.play.action_next()
         words: dict[str, Word] = d.session.verdicts()
         assert (words["agreement"], words["chosen"]) == ("holds", "livelock")
@@ -225,10 +225,10 @@ async def test_a_question_is_answered_before_the_script_goes_on() -> None:
         await d.press("space", "space", "space")
         assert "? Which value can still be chosen?" in d.text()
         assert "✓ either" not in d.text()
-        done = d.play.game.playback.done if d.play.game.playback else 0
+        done = d.play.opened.playback.done if d.play.opened.playback else 0
         await d.press("space")
         assert "✓ either" in d.text()
-        assert d.play.game.playback and d.play.game.playback.done == done
+        assert d.play.opened.playback and d.play.opened.playback.done == done
 
 
 @on_screen
@@ -286,7 +286,7 @@ async def test_an_idle_run_goes_on_with_the_next_request() -> None:
         step = d.step
         d.play.commands.act("ask p1 Broadcast m=z")
         await d.until(lambda: d.step == step + 3)
-        assert not d.play.game.session.state.flights
+        assert not d.play.opened.session.state.flights
 
 
 # ---- what is seen
@@ -295,7 +295,7 @@ async def test_an_idle_run_goes_on_with_the_next_request() -> None:
 @on_screen
 async def test_a_bug_is_called_a_bug() -> None:
     async with playing("consensus/px_no_log") as d:
-        while d.play.game.scripted:
+        while d.play.opened.scripted:
             d.play.action_next()
         await d.pilot.pause()
         assert "AGREEMENT is violated since step" in d.text()
@@ -322,7 +322,7 @@ async def test_a_click_anywhere_on_the_verdicts_tells_more_and_what_is_violated_
 @on_screen
 async def test_verdicts_that_need_time_come_by_themselves() -> None:
     async with playing() as d:
-        while d.play.game.scripted:
+        while d.play.opened.scripted:
             d.play.action_next()
         await d.until(lambda: "↻ A value is chosen livelock" in d.text())
 

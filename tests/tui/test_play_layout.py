@@ -205,7 +205,7 @@ async def test_a_name_that_finds_no_room_in_the_title_is_left_out() -> None:
 async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> None:
     async with playing("consensus/omega_heartbeats") as d:
         await d.press("space", "space")
-        playback = d.play.game.playback
+        playback = d.play.opened.playback
         assert playback is not None
         asked = playback.scenario.step[1].ask
         assert asked is not None and all(

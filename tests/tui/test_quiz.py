@@ -75,30 +75,30 @@ async def test_a_comparison_takes_answers_and_hides_its_narration_off_the_script
 
 @pytest.mark.parametrize("command", ["deliver Accept p1>*", "drop m7", "crash p1"])
 def test_a_fault_hides_this_question_and_later_narration(command):
-    game = OpenSession.open(DUEL, 3)
-    story = ScriptStory(game)
-    game.session.say(command)
+    opened = OpenSession.open(DUEL, 3)
+    story = ScriptStory(opened)
+    opened.session.say(command)
     assert DIVERGED in read(story) and "?" not in read(story) and not story.reveal()
-    game.playback.next()
+    opened.playback.next()
     assert [*map(plain, story.told())] == [DIVERGED]
-    game.session.say(f"goto {game.playback.left}")
+    opened.session.say(f"goto {opened.playback.left}")
     assert story.open and DIVERGED not in read(story)
 
 
 def test_a_detour_that_changes_nothing_keeps_the_narration():
-    game = OpenSession.open(DUEL, 3)
-    story = ScriptStory(game)
-    game.session.say("duplicate m7")
-    game.session.say("drop m7'")
+    opened = OpenSession.open(DUEL, 3)
+    story = ScriptStory(opened)
+    opened.session.say("duplicate m7")
+    opened.session.say("drop m7'")
     assert story.open
-    game.playback.next()
+    opened.playback.next()
     assert not story.withheld
 
 
 def test_the_middle_of_a_step_is_not_narrated_by_the_step_before():
-    game = OpenSession.open(DUEL, 4)
-    game.session.say("undo")
-    assert read(ScriptStory(game)) == "Step 4 of the script is partly undone. space completes it."
+    opened = OpenSession.open(DUEL, 4)
+    opened.session.say("undo")
+    assert read(ScriptStory(opened)) == "Step 4 of the script is partly undone. space completes it."
 
 
 def test_a_failed_expectation_replaces_the_narration(home):
@@ -107,6 +107,6 @@ def test_a_failed_expectation_replaces_the_narration(home):
 
 
 def test_a_challenge_keeps_its_task_while_the_student_moves():
-    game = OpenSession.open("new_then_old", 1)
-    game.session.say("step")
-    assert ":ask r1 Read" in read(ScriptStory(game))
+    opened = OpenSession.open("new_then_old", 1)
+    opened.session.say("step")
+    assert ":ask r1 Read" in read(ScriptStory(opened))

@@ -30,7 +30,7 @@ async def test_clients_are_smaller_than_servers_and_the_title_keeps_its_room() -
         at = {pane.view.pid: pane.region for pane in d.play.query_one(Nodes).panes}
         assert at["c1"].y == at["c2"].y < at["r0"].y == at["r3"].y
         assert at["c1"].height < at["r0"].height
-        assert d.text().startswith(f" {d.play.game.title}")
+        assert d.text().startswith(f" {d.play.opened.title}")
         await d.pilot.resize_terminal(200, 60)
         c1, *_, r3 = d.play.query_one(Nodes).panes
         assert c1.region.width < r3.region.width and "faulty 1/1" in d.text()

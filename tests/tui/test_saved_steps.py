@@ -26,6 +26,6 @@ async def test_a_run_and_an_action_on_marked_messages_are_one_step_each(home):
         assert [len(played.taken) for played in replay.play()] == [1, 3, 3, 1, 2]
         assert replay.session.world == d.session.world
         assert (home / "mine.toml").read_text().count('[[step]]\nsay = ""') == 5
-        assert journal.resume(d.play.game.journal.path).session.ends() == d.session.ends()
+        assert journal.resume(d.play.opened.journal.path).session.ends() == d.session.ends()
         await d.press("U")
         assert d.step == 8

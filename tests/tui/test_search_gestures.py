@@ -268,7 +268,7 @@ async def test_what_leaves_the_model_says_so_beforehand_and_all_of_it_can_be_und
 async def test_valence_is_found_out_when_nothing_is_pressed() -> None:
     async with playing() as d:
         await d.until(lambda: "bivalent A|B" in d.text())
-        while "p1 learned" not in d.text() and d.play.game.scripted:
+        while "p1 learned" not in d.text() and d.play.opened.scripted:
             await d.press("space")
         await d.command("goto 0")
         assert "bivalent A|B" in d.text()  # it is known already

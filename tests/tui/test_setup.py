@@ -75,7 +75,7 @@ async def test_a_replaced_run_can_be_continued_from_the_menu():
 @on_screen
 async def test_a_run_without_a_journal_is_not_replaced_unannounced():
     async with playing("raft") as d:
-        d.play.game.journal.close()
+        d.play.opened.journal.close()
         await d.press("s")
         await d.command("setup n=5")
         assert "would be lost" in d.notices() and len(d.session.nodes) == 3

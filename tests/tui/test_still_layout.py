@@ -18,7 +18,7 @@ async def check_script(name, size):
     async with playing(name, size) as d:
         queue, story = d.play.query_one("#queue"), d.play.query_one("#story")
         place = queue.region.offset, queue.region.width
-        while d.play.game.scripted or d.play.story.open:
+        while d.play.opened.scripted or d.play.story.open:
             await d.press("space")
             await d.until(lambda: d.where == "Play")
             assert (queue.region.offset, queue.region.width) == place and queue.rows > 0

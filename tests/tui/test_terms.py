@@ -27,13 +27,13 @@ def test_words_are_found_by_their_columns() -> None:
 async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_was() -> None:
     async with playing(until=1) as d:
         await d.press("h")
-        game = d.app.game
+        opened = d.app.opened
         await click_word(d, "ballot", d.play.query_one("#story"))
         assert "One numbered attempt" in d.text() and "Example: Paxos: the normal case" in d.text()
         await d.press("enter")
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         await d.press("space", "m", "x")
-        assert d.app.game is game and d.log()[-2:] == ["hold m7", "drop m7"]
+        assert d.app.opened is opened and d.log()[-2:] == ["hold m7", "drop m7"]
 
 
 @on_screen

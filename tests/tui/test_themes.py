@@ -32,7 +32,7 @@ def theme(text: str, name: str = "dusk") -> Path:
 @on_screen
 async def test_a_theme_is_called_as_its_file_and_can_be_wished_for() -> None:
     theme('primary = "#445566"\naccent = "orange"\ndark = false\nbackground = "rgb(250,240,230)"')
-    app = Playground(game=OpenSession.open(DUEL), config=Config(theme="dusk"))
+    app = Playground(opened=OpenSession.open(DUEL), config=Config(theme="dusk"))
     async with starting(app) as d:
         assert d.app.theme == "dusk" and not d.app.current_theme.dark
         assert d.app.screen.styles.background.rgb == (250, 240, 230)

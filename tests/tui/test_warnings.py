@@ -35,6 +35,6 @@ async def test_a_handler_that_draws_lots_is_named_on_the_screen(home: Path) -> N
     scenario.write_text('title = "x"\nprotocol = "./chance.py"\n[[step]]\ndo = ["ask a Go"]')
     with warnings.catch_warnings():
         warnings.simplefilter("default")
-        async with starting(Playground(game=OpenSession.open(str(scenario)))) as d:
+        async with starting(Playground(opened=OpenSession.open(str(scenario)))) as d:
             await d.press("space", "space")
             assert "Node.go is not deterministic: run twice on Go() at a" in d.notices()

@@ -68,7 +68,7 @@ class AutoRun(Part):
 
     @property
     def moving(self) -> bool:
-        return self._ticking is not None and self.play.game.session.state is not self._idle
+        return self._ticking is not None and self.play.opened.session.state is not self._idle
 
     def step(self) -> None:
         """Take one step of the live schedule, or say why there is none."""
@@ -84,15 +84,15 @@ class AutoRun(Part):
         """Say what the nodes are waiting for, and which key helps."""
         if self._script_is_next:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
-        session = self.play.game.session
+        session = self.play.opened.session
         return why_idle(session.state, session.properties, lambda r: key_of(_ACTIONS.get(r, r)))
 
     @property
     def _script_is_next(self) -> bool:
-        return self.play.game.scripted and self.play.game.left is None
+        return self.play.opened.scripted and self.play.opened.left is None
 
     def _next(self) -> SessionAction | None:
-        session = self.play.game.session
+        session = self.play.opened.session
         try:
             return session.schedule(c.RunCommand("live", 1)).next(session.state)
         except CannotStep:  # the next round fails in a handler, which taking the step reports
@@ -138,7 +138,7 @@ class AutoRun(Part):
         if self._ahead and isinstance(action, Fire):
             return
         if action is None:
-            self._idle = self.play.game.session.state
+            self._idle = self.play.opened.session.state
             if self._script_is_next:  # otherwise the script's key would only end this run
                 self.pause()
             self.play.sync(self.play.since)
@@ -147,10 +147,10 @@ class AutoRun(Part):
         if self._idle is not None:
             self._idle = None
             app.clear_notifications()  # the nodes are no longer waiting
-        before = self.play.game.session.state
+        before = self.play.opened.session.state
         command = c.RunCommand("live", steps)
         wrong = self.play.commands.do(command, before is self._reached)
-        self._reached = self.play.game.session.state
+        self._reached = self.play.opened.session.state
         passed = float(self._reached.clock.now - before.clock.now) / UNITS_PER_STEP
         self._ahead = min(self._ahead + passed, LONGEST_WAIT * steps)
         if wrong or len(self._reached.broken) > len(before.broken):

@@ -29,15 +29,17 @@ class CommandLog(Part):
 
     def begin(self) -> None:
         """Log the most recent steps, and start listening for commands."""
-        self._logged = self.play.game.session.state.step
+        self._logged = self.play.opened.session.state.step
         if self._logged:
-            past = self.play.game.session.past(range(max(1, self._logged - 100), self._logged + 1))
+            past = self.play.opened.session.past(
+                range(max(1, self._logged - 100), self._logged + 1)
+            )
             for event in past:
                 self.play.query_one(Log).command(visible(event.command))
-        self.play.game.session.listeners.append(self._heard)
+        self.play.opened.session.listeners.append(self._heard)
 
     def end(self) -> None:
-        listeners = self.play.game.session.listeners
+        listeners = self.play.opened.session.listeners
         if self._heard in listeners:
             listeners.remove(self._heard)
 
@@ -49,7 +51,7 @@ class CommandLog(Part):
             log, chronicle = self.play.query_one(Log), self.play.query_one(SpaceTime).chronicle
         except NoMatches:  # the screen is being taken down
             return
-        step = self.play.game.session.state.step
+        step = self.play.opened.session.state.step
         lines: list[Line] = [line(("> ", "now"), (visible(command), "code"))]
         if command.split()[0] in ("undo", "redo", "goto"):
             lines.append(line((f"  back at step {step}", "dim")))

@@ -49,9 +49,9 @@ class Commands(Part):
 
         If it `continues` the previous command, both are undone and saved as one.
         """
-        session = self.play.game.session
+        session = self.play.opened.session
         first, new = session.state.step, session.state.keys
-        began = self.play.game.began if continues else first
+        began = self.play.opened.began if continues else first
         try:
             command = parse(command) if isinstance(command, str) else command
             if isinstance(command, c.RunCommand) and command.long:
@@ -82,20 +82,20 @@ class Commands(Part):
     def _run_long(self, command: c.RunCommand) -> None:
         """Execute a long run behind a progress dialog. Stopping it keeps the steps taken so far."""
         self.play.auto.pause()  # nothing else may step the session meanwhile
-        parts = long_run.run_in_parts(self.play.game.session, command)
+        parts = long_run.run_in_parts(self.play.opened.session, command)
         run = long_run.LongTask(str(command), command.steps, parts)
-        first = self.play.game.session.state.step
+        first = self.play.opened.session.state.step
 
         def over(wrong: str | None) -> None:
             if wrong:
                 self.play.query_one(Log).add(line(("✗ ", "bad"), visible(wrong)))
                 self.play.notice(wrong)
                 return
-            taken = self.play.game.session.state.step - first
+            taken = self.play.opened.session.state.step - first
             self.tell_problem()
             if taken:
                 self.did(first)
-            self.play.commands.done = self.play.game.session.state, str(command)
+            self.play.commands.done = self.play.opened.session.state, str(command)
             self.play.sync(first)
             if taken < command.steps:
                 ended = "stopped" if run.stopped else "nothing more can happen"
@@ -111,7 +111,7 @@ class Commands(Part):
 
     def tell_problem(self) -> None:
         """Report a journal write error, once."""
-        problem = self.play.game.journal.problem
+        problem = self.play.opened.journal.problem
         if problem != self._problem:
             self._problem = problem
             self.play.notice(problem or "")
@@ -123,7 +123,7 @@ class Commands(Part):
 
     def act_on_all(self, lines: Sequence[str]) -> None:
         """Execute several independent commands, which `undo_command` undoes together."""
-        before = self.play.game.session.state
+        before = self.play.opened.session.state
         commands, refused = [], []
         for each in lines:
             try:
@@ -135,13 +135,13 @@ class Commands(Part):
             f"{len(lines):,} commands",
             total,
             long_run.carry_out(
-                self.play.game.session, commands, lambda _, error: refused.append(error.sentence)
+                self.play.opened.session, commands, lambda _, error: refused.append(error.sentence)
             ),
         )
 
         def over(_: str | None = None) -> None:
             self.tell_problem()
-            state = self.play.game.session.state
+            state = self.play.opened.session.state
             if state.step > before.step:
                 self.did(before.step)
                 self.play.sync(before.step)
@@ -189,14 +189,14 @@ class Commands(Part):
         if len(words) == 1 and (action := named(words[0])) is not None:
             self.play.call_later(self.play.run_action, action.id)
             return None
-        more = next(suggest.completions(self.play.game.session, typed), "")
+        more = next(suggest.completions(self.play.opened.session, typed), "")
         if len(words) > 1 and more:  # better than an example from another protocol
             return f"{typed!r} is incomplete; try {more!r}"
         return error.sentence
 
     def run_until(self, wanted: str) -> str | None:
         """Run until a condition holds. Return the error message if it is known quickly."""
-        ahead = until.looking(self.play.game.session, wanted)
+        ahead = until.looking(self.play.opened.session, wanted)
         looking = long_run.LongTask(f"until {wanted}", until.PATIENCE, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
@@ -229,9 +229,11 @@ class Commands(Part):
 
     def did(self, first: int) -> None:
         """Join all steps after step `first` into one command."""
-        history = self.play.game.session.history
+        history = self.play.opened.session.history
         if history.branch.join(first, history.step):
-            self.play.game.journal.join(first)
+            self.play.opened.journal.join(first)
 
     def undo_command(self) -> None:
-        self.act(c.UndoCommand(max(self.play.game.session.state.step - self.play.game.began, 1)))
+        self.act(
+            c.UndoCommand(max(self.play.opened.session.state.step - self.play.opened.began, 1))
+        )

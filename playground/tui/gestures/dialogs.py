@@ -36,7 +36,7 @@ class Dialogs(Part):
         self, maker: Maker, values: dict[str, str] | None = None, look: Looking | None = None
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
-        session = self.play.game.session
+        session = self.play.opened.session
         make, say = partial(maker, session), self.play.commands.say
         try:
             screen = form_screen.FormScreen(
@@ -49,7 +49,7 @@ class Dialogs(Part):
 
     def inspect(self, pid: Pid) -> None:
         """Open the page with a node's full state and its actions."""
-        session = self.play.game.session
+        session = self.play.opened.session
         page = pages.node_page(session, pid, self.play.since)
         self.page(f"{pid} at step {session.state.step}", page)
 

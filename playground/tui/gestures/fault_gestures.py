@@ -33,7 +33,7 @@ class FaultGestures(Part):
         nodes = self.pane(Nodes)
         flight = self.pane(Queue).flight
         if nodes.has_focus or flight is None:
-            last = None if nodes.has_focus else self.play.game.session.last()
+            last = None if nodes.has_focus else self.play.opened.session.last()
             return last.pid if last is not None and last.pid else nodes.pid
         return flight.envelope.dst
 
@@ -43,7 +43,7 @@ class FaultGestures(Part):
         fast to be a choice, so it is the leader, if there is one."""
         if not self.play.auto.running or self.pane(Nodes).has_focus:
             return self.node
-        state = self.play.game.session.state
+        state = self.play.opened.session.state
         up = (
             node_view(p, None, state) for p in state.world.rules.pids if p not in state.world.down
         )
@@ -67,7 +67,7 @@ class FaultGestures(Part):
         of the highlighted message.
         """
         nodes, flight = self.pane(Nodes), self.pane(Queue).flight
-        session, like = self.play.game.session, flight.envelope if flight else None
+        session, like = self.play.opened.session, flight.envelope if flight else None
         start = nodes.pid if nodes.has_focus or like is None else like.src
         known = session.world.corrupt and not nodes.has_focus
         self.play.dialogs.form(

@@ -120,7 +120,9 @@ class MessageGestures(Part):
         """
         commands = form.commands(values)
         alike: dict[tuple[Line, ...], list[Pid]] = {}
-        for dst, found in (a for each in commands for a in arrivals(self.play.game.session, each)):
+        for dst, found in (
+            a for each in commands for a in arrivals(self.play.opened.session, each)
+        ):
             told = preview_lines(found)
             effects = tuple(part for part in told if part and part[0][0] in ("→ ", "! "))
             alike.setdefault(effects, []).append(dst)

@@ -8,14 +8,14 @@ from playground.tui.session.open_session import OpenSession
 from playground.views.timers import timer_views
 
 
-def what_else(game: OpenSession) -> list[Line]:
-    state = game.session.state
+def what_else(opened: OpenSession) -> list[Line]:
+    state = opened.session.state
     timing = state.world.rules.model.timing
     timers = [f"{p} {t}" for p in state.world.rules.pids for t in timer_views(p, state, state)]
     fires = "makes a choice" if state.world.choosing else "fires a timer"
     possible = [
-        ("next", "continues the script", game.scripted),
-        ("run", "runs or pauses the protocol", bool(timers) and not game.scripted),
+        ("next", "continues the script", opened.scripted),
+        ("run", "runs or pauses the protocol", bool(timers) and not opened.scripted),
         ("tick", "ends the round", timing == "rounds"),
         ("advance", "advances time", timing == "timed"),
         ("fire", f"{fires}: {', '.join(timers)}", bool(timers)),

@@ -44,7 +44,7 @@ class CommandProvider(Provider):
                 name = f"{action.label} ({action.key})"
                 yield name, partial(screen.picked, action.id), action.help
         if isinstance(screen, play.Play):
-            for command, about in suggest.possible(screen.game.session):
+            for command, about in suggest.possible(screen.opened.session):
                 yield visible(command), partial(screen.commands.act, command), visible(about)
 
     async def discover(self) -> Hits:

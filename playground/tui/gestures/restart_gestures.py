@@ -38,15 +38,15 @@ class RestartGestures(Part):
     """Neither action loses work: the old journal is kept unless the new one covers it."""
 
     def action_setup(self) -> None:
-        game = self.play.game
+        opened = self.play.opened
         self._pause()
-        remark = "Starts a new run, without the script." if game.playback else "Starts a new run."
+        remark = "Starts a new run, without the script." if opened.playback else "Starts a new run."
         if self._at_risk:
             remark += f" This one has no journal and is lost unless you save it ({key_of('save')})."
-        elif game.played:
+        elif opened.played:
             remark += f" This one {KEPT}."
         try:
-            session = game.session
+            session = opened.session
             form = setup_screen.setup_screen(session.protocol, session.setup, self._start, remark)
         except BadInput as error:
             self.play.notice(error.brief)
@@ -55,7 +55,7 @@ class RestartGestures(Part):
 
     @property
     def _at_risk(self) -> bool:
-        return self.play.game.played and not self.play.game.journal.writing
+        return self.play.opened.played and not self.play.opened.journal.writing
 
     def set_up(self, command: str) -> str | None:
         """Execute `setup NAME=VALUE ...` and return the error message, if any."""
@@ -65,7 +65,7 @@ class RestartGestures(Part):
         return self._start(command)
 
     def _start(self, command: str) -> str | None:
-        old = self.play.game
+        old = self.play.opened
         try:
             opened = OpenSession.set_up(old.session.protocol, command)
         except BadInput as error:
@@ -78,7 +78,7 @@ class RestartGestures(Part):
         return None
 
     def action_reload(self) -> None:
-        old = self.play.game
+        old = self.play.opened
         self._pause()
         moves = old.unreplayed or reload.moves_of(old.session, old.playback)
         self.play.sync(self.play.since)  # reading the moves travels through the history
@@ -93,7 +93,7 @@ class RestartGestures(Part):
         if replay is None:
             self.play.notice("stopped; nothing was reloaded", wrong=False)
             return
-        old = self.play.game
+        old = self.play.opened
         if old.unreplayed or not replay.problems:
             old.journal.discard()
         details = []

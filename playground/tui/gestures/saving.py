@@ -52,9 +52,9 @@ class Saving(Part):
         return None
 
     def _unused_name(self) -> str:
-        game = self.play.game
-        stem = re.sub(r"\W+", "_", game.title.lower())[:MAX_STEM].strip("_") or "scenario"
-        if game.playback and game.playback.file.solves:
+        opened = self.play.opened
+        stem = re.sub(r"\W+", "_", opened.title.lower())[:MAX_STEM].strip("_") or "scenario"
+        if opened.playback and opened.playback.file.solves:
             stem += "_solution"
         names = chain([f"{stem}.toml"], (f"{stem}_{n}.toml" for n in count(2)))
         return next(name for name in names if not os.path.lexists(name))
@@ -96,7 +96,7 @@ class Saving(Part):
         self.play.app.push_screen(dialog, answered)
 
     def _write(self, path: Path) -> str | None:
-        task = self.play.game.saving(str(path))
+        task = self.play.opened.saving(str(path))
 
         def done() -> None:
             if task.result is None:

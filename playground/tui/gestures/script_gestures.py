@@ -36,7 +36,7 @@ class ScriptGestures(Part):
             self.play.commands.act("redo")
             self.play.query_one(Tabs).mark("story")
             return
-        if self.play.game.playback is None or not self.play.game.playback.total:
+        if self.play.opened.playback is None or not self.play.opened.playback.total:
             self.play.auto.step()
             return
         if self.play.story.exercise:
@@ -46,8 +46,8 @@ class ScriptGestures(Part):
         if self.play.story.reveal():
             self.show_answer()
             return
-        if self.play.game.playback.done == self.play.game.playback.total:
-            if self.play.game.place is not None and not self.play.story.passed:
+        if self.play.opened.playback.done == self.play.opened.playback.total:
+            if self.play.opened.place is not None and not self.play.story.passed:
                 self.play.app.call_later(self.play.app.run_action, "following")
                 return
             if self.play.story.passed and self.play.story.withheld:  # free play has begun
@@ -55,9 +55,9 @@ class ScriptGestures(Part):
             else:
                 self._bring_story()  # it says that this is the end
             return
-        first = self.play.game.session.state.step
+        first = self.play.opened.session.state.step
         try:
-            begun = self.play.game.begin()
+            begun = self.play.opened.begin()
             over = partial(self._next_done, first, begun)
             if long_run_screen.soon(begun):
                 over("")
@@ -78,7 +78,7 @@ class ScriptGestures(Part):
 
     def action_return(self) -> None:
         """Return to the last state that the script alone produced."""
-        script = self.play.game.playback
+        script = self.play.opened.playback
         if script is None or not script.total:
             self.play.notice("there is no script")
         elif script.left is None and not script.passed:
@@ -95,9 +95,9 @@ class ScriptGestures(Part):
             self.play.panes.show("story")
 
     def _next_failed(self, first: int, wrong: str) -> None:
-        left = self.play.game.left is not None
+        left = self.play.opened.left is not None
         self.play.notice(f"{plain(diverged())}\n{wrong}" if left else wrong)
-        if self.play.game.session.state.step > first:  # the commands before the failed one
+        if self.play.opened.session.state.step > first:  # the commands before the failed one
             self.play.commands.did(first)
             self.play.sync(first)
 
@@ -105,18 +105,20 @@ class ScriptGestures(Part):
         """Handle a step of the script that has finished or was stopped."""
         begun.end()
         try:
-            played = None if wrong or begun.stopped else self.play.game.finish(begun)
+            played = None if wrong or begun.stopped else self.play.opened.finish(begun)
         except BadInput as error:
             wrong, played = error.brief, None
         if played is None:
-            steps = f"{self.play.game.session.state.step - first:,} steps"
+            steps = f"{self.play.opened.session.state.step - first:,} steps"
             stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._next_failed(first, wrong or stopped)
             return
         failed = self.play.story.heard(played)
-        failed += [] if self.play.game.scripted else [e for e in self.play.game.end() if not e.ok]
-        first = self.play.game.since(first)
-        if self.play.game.session.state.step > first:
+        failed += (
+            [] if self.play.opened.scripted else [e for e in self.play.opened.end() if not e.ok]
+        )
+        first = self.play.opened.since(first)
+        if self.play.opened.session.state.step > first:
             self.play.commands.did(first)
             self.play.steps.begin(first)
         else:
@@ -124,7 +126,7 @@ class ScriptGestures(Part):
         self.play.query_one(Tabs).mark("story")
         if self.play.story.open:
             self._bring_story()
-        if self.play.game.left is not None:  # the expectations are about another run
+        if self.play.opened.left is not None:  # the expectations are about another run
             return
         for e in failed:
             self.play.notice(f"expected {e.what} = {e.expected}, but got {e.got}")

@@ -60,7 +60,7 @@ class Searching(Part):
 
     def search(self, typed: str) -> str | None:
         """Start a search and return the error message, if any."""
-        session = self.play.game.session
+        session = self.play.opened.session
         if self._search is not None:
             return "a search is already running; esc stops it"
         self.play.auto.pause()  # the result is a branch from this state
@@ -84,12 +84,12 @@ class Searching(Part):
         elif self._offer is not None:
             self._show_offer(self._offer)
         else:
-            preview = partial(search_form.search_preview, self.play.game.session)
+            preview = partial(search_form.search_preview, self.play.opened.session)
             self.play.dialogs.form(search_form.search_form, look=preview)
 
     def action_show(self) -> None:
         """Search for one of the protocol's showpieces."""
-        protocol = self.play.game.session.protocol
+        protocol = self.play.opened.session.protocol
         pieces = list(protocol.showpieces.values())
         if not pieces:
             self.play.notice(f"{protocol.name} has no showpieces; S opens the search form")
@@ -139,9 +139,9 @@ class Searching(Part):
 
     def moment(self) -> job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
-        playback = self.play.game.playback
+        playback = self.play.opened.playback
         return job.SessionSnapshot.of(
-            self.play.game.session, search_inputs.asks_left(playback) if playback else ()
+            self.play.opened.session, search_inputs.asks_left(playback) if playback else ()
         )
 
     async def _pursue(self, search: BackgroundSearch, request: SearchTask) -> None:
@@ -180,7 +180,7 @@ class Searching(Part):
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
         """Return whether the session is still where the search began and the user is not typing."""
-        history = self.play.game.session.history
+        history = self.play.opened.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
         front = self.play.lecture or self.play
         typing = front.has_class("-typing") or front.has_class("-sifting")
@@ -197,7 +197,7 @@ class Searching(Part):
         """Add the found trace as a branch, and go to its step number `where`."""
         if not where or search.answer is None:
             return
-        session = self.play.game.session
+        session = self.play.opened.session
         try:
             trail = search_report.walk(session, search.answer, search.branch, search.step)
         except BadInput as error:

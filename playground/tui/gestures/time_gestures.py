@@ -44,21 +44,21 @@ class TimeGestures(Part):
         self.play.dialogs.form(faults.bookmark)
 
     def action_history(self) -> None:
-        page = pages.history_page(self.play.game.session)
+        page = pages.history_page(self.play.opened.session)
         self.play.dialogs.page("history", page)
 
     def action_changed(self) -> None:
         """Open the form that compares two steps. By default it compares the diagram's selected
         step, or the state before the last command, with the current state.
         """
-        diagram, step = self.pane(SpaceTime), self.play.game.session.state.step
+        diagram, step = self.pane(SpaceTime), self.play.opened.session.state.step
         chosen = diagram.has_focus and diagram.step != step
-        since = diagram.step if chosen else self.play.game.began
+        since = diagram.step if chosen else self.play.opened.began
         self.play.dialogs.form(faults.changed, {"since": str(since)}, self._differences)
 
     def _differences(self, form: Form, values: dict[str, str]) -> list[Line]:
         since, until = values["since"].strip(), values["until"].strip()
-        found = moments.changed(self.play.game.session, since, until)
+        found = moments.changed(self.play.opened.session, since, until)
         if len(found) > FEW:
             more = f"… and {len(found) - FEW + 1} more lines; enter shows all"
             return [*found[: FEW - 1], line((more, "dim"))]
@@ -66,7 +66,7 @@ class TimeGestures(Part):
 
     def show_changes(self, since: str, until: str) -> str | None:
         try:
-            page = pages.changes_page(self.play.game.session, since, until)
+            page = pages.changes_page(self.play.opened.session, since, until)
         except BadInput as error:
             return error.sentence
         title = f"from {since} to {until}" if until else f"since {since}"

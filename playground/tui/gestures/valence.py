@@ -59,7 +59,7 @@ class Valence(Part):
         """Whether valence applies: an untimed agreement protocol with decisions and no violation
         yet.
         """
-        session = self.play.game.session
+        session = self.play.opened.session
         rules = session.world.rules
         together = any(p.name == "agreement" for p in session.properties)
         seen = rules.model.timing != "timed" and bool(decisions(rules.observed))
@@ -67,7 +67,7 @@ class Valence(Part):
 
     @property
     def _here(self) -> tuple[int, int]:
-        history = self.play.game.session.history
+        history = self.play.opened.session.history
         return history.branch.owner(history.step).number, history.step
 
     def _think_soon(self) -> None:

@@ -45,7 +45,7 @@ class ViewGestures(Part):
         nodes, diagram = self.play.query_one(Nodes), self.play.query_one(SpaceTime)
         queue = self.play.query_one(Queue)
         flights = queue.marked() or ([queue.flight] if queue.flight else [])
-        session = self.play.game.session
+        session = self.play.opened.session
         if nodes.has_focus:
             view = node_view(nodes.pid, None, session.state)
             text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
@@ -76,7 +76,7 @@ class ViewGestures(Part):
 
     def action_picture(self) -> None:
         """Focus the picture, if the protocol has one."""
-        if self.play.game.session.protocol.pictures:
+        if self.play.opened.session.protocol.pictures:
             self.action_panel("picture")
         else:
             self.play.notice("this protocol has no picture")
@@ -137,7 +137,7 @@ class ViewGestures(Part):
         diagram, queue = self.pane(SpaceTime), self.pane(Queue)
         columns = self.play.app.size.width - PAGE_MARGIN
         if queue.flight is not None and not (diagram.has_focus or queue.hidden):
-            found = preview(self.play.game.session, queue.flight)
+            found = preview(self.play.opened.session, queue.flight)
             title = f"what {queue.flight.name} would do · {found.title}"
             lines = preview_lines(found, columns)
         elif diagram.step:
@@ -169,7 +169,7 @@ class ViewGestures(Part):
         self.play.dialogs.help()
 
     def action_properties(self) -> None:
-        words = self.play.game.session.verdicts()
+        words = self.play.opened.session.verdicts()
         self.play.show_words(words)
-        page = pages.verdict_page(self.play.game.session, words)
+        page = pages.verdict_page(self.play.opened.session, words)
         self.play.dialogs.page("verdicts", page)

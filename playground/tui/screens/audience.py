@@ -83,8 +83,8 @@ class WatchedLecture(Watching, LectureView):
             for _ in playback.play(here.step):
                 pass
             session, since = playback.session, playback.began
-        game = OpenSession(session, playback, Journal(Path()))
-        super().__init__(game, ScriptStory(game), since)
+        opened = OpenSession(session, playback, Journal(Path()))
+        super().__init__(opened, ScriptStory(opened), since)
         self.here = here
         _adopt(self, here, Look())
 

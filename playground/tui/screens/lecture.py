@@ -34,7 +34,7 @@ class Lecture(LectureView):
     BORROWED = IN_LECTURE
 
     def __init__(self, play: Play) -> None:
-        super().__init__(play.game, play.story, play.since)
+        super().__init__(play.opened, play.story, play.since)
         self.play = play
         self.story.lectured = True
 
@@ -80,7 +80,7 @@ class Lecture(LectureView):
     @property
     def last_command(self) -> str:
         state, command = self.play.commands.done
-        return command if state is self.game.session.state and state.step > self.since + 1 else ""
+        return command if state is self.opened.session.state and state.step > self.since + 1 else ""
 
     def show_selection(self) -> None:
         """Every change of the screen ends here, so this is where followers are told."""
@@ -89,18 +89,18 @@ class Lecture(LectureView):
         panes = self.panes
         look = self.look._replace(alone=panes.alone, nodes=panes.with_nodes, selected=selected)
         if self.play.lecture is self:
-            lead_run(self.game, self.story, self.since, look)
+            lead_run(self.opened, self.story, self.since, look)
 
     # ---- moving through the script
 
     def action_forward(self) -> None:
         """Reveal the answer or take the next step, as on the play screen."""
         self.selecting = False
-        game, story = self.game, self.story
+        opened, story = self.opened, self.story
         free = self.running or not self.has_script or (story.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
-        elif free or game.scripted or story.open or story.found_more:
+        elif free or opened.scripted or story.open or story.found_more:
             before = story.place, story.open
             self.play.script.action_next()
             if self._auto and before == (story.place, story.open) and self.app.screen is self:
@@ -115,12 +115,12 @@ class Lecture(LectureView):
         """Go back by one step of the script, of a search result, or of an unscripted run."""
         self.selecting = False
         self.play.auto.pause()
-        script = self.game.playback
+        script = self.opened.playback
         if self.has_class("-blank"):
             self.action_blank()
         elif self.story.walked:
             self.play.commands.act(c.UndoCommand())
-        elif self.game.back():
+        elif self.opened.back():
             self.play.sync(script.began if script is not None and script.total else None)
         else:
             self.go_back()
@@ -128,7 +128,7 @@ class Lecture(LectureView):
     @property
     def ahead(self) -> bool:
         story = self.story
-        return not self.unnarrated and (self.game.scripted or story.open or story.found_more)
+        return not self.unnarrated and (self.opened.scripted or story.open or story.found_more)
 
     def action_auto(self) -> None:
         """Advance at reading speed; without narration, run the protocol."""
@@ -146,7 +146,7 @@ class Lecture(LectureView):
     # ---- leaving the script
 
     def possible(self, start: str) -> Iterator[str]:
-        return lines_for(self.game.session)(start)
+        return lines_for(self.opened.session)(start)
 
     def execute(self, typed: str) -> str | None:
         action = None if typed.strip() in WORDS else named(typed.strip())

@@ -30,21 +30,21 @@ class LectureView(Presenter):
 
     story: ScriptStory
 
-    def __init__(self, game: OpenSession, story: ScriptStory, since: int) -> None:
+    def __init__(self, opened: OpenSession, story: ScriptStory, since: int) -> None:
         """Initially, changes after step `since` are marked."""
-        super().__init__(game.place)
-        self.game = game
-        self.hues = game.hues
-        self.judge = Judge(self, game, self.show_words)
+        super().__init__(opened.place)
+        self.opened = opened
+        self.hues = opened.hues
+        self.judge = Judge(self, opened, self.show_words)
         self.story = story
         self.since = since
-        self.panes = LectureLayout(self, game.hues)
+        self.panes = LectureLayout(self, opened.hues)
         self.selecting = False
         """Whether the lecturer has asked for the queue."""
         self._views = NodeViews()
 
     def compose(self) -> ComposeResult:
-        session = self.game.session
+        session = self.opened.session
         yield Heading()
         yield Lines(id="poster")
         yield ClusterPane()
@@ -64,7 +64,7 @@ class LectureView(Presenter):
 
     @property
     def has_script(self) -> bool:
-        return self.game.playback is not None and self.game.playback.total > 0
+        return self.opened.playback is not None and self.opened.playback.total > 0
 
     @property
     def unnarrated(self) -> bool:
@@ -77,7 +77,7 @@ class LectureView(Presenter):
 
     def sync(self, since: int, until: int | None = None) -> None:
         """Show the current state, or that after step `until`, and mark changes after `since`."""
-        session = self.game.session
+        session = self.opened.session
         state = session.state if until is None else session.history.at(until)
         self.since = since
         before = session.history.at(min(since, state.step))
@@ -95,7 +95,7 @@ class LectureView(Presenter):
             self.judge.no_more()
 
     def show_words(self, words: dict[str, Word]) -> None:
-        self.query_one(PropertyBar).tell(property_rows(self.game.session, words))
+        self.query_one(PropertyBar).tell(property_rows(self.opened.session, words))
         self.say()  # a violation takes more rows
 
     def show_selection(self) -> None:
@@ -105,9 +105,9 @@ class LectureView(Presenter):
 
     def say(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
-        script, state = self.game.playback, self.game.session.state
+        script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
-        rest = self.head(self.game.title, self.story.place or f"step {state.step}", noted)
+        rest = self.head(self.opened.title, self.story.place or f"step {state.step}", noted)
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
             self.panes.hide()
@@ -124,7 +124,7 @@ class LectureView(Presenter):
 
     def told(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""
-        playback = self.game.playback
+        playback = self.opened.playback
         if playback is None or self.story.walked is not None:
             return NarrationText([each for each in self.story.lines() if each])
         if not playback.done and any(step.ask for step in playback.scenario.step):
@@ -134,9 +134,9 @@ class LectureView(Presenter):
 
     def _last_step(self) -> list[Line]:
         """Return two lines: the last command, and the effects of its last step."""
-        step = self.game.session.state.step
+        step = self.opened.session.state.step
         if not step:
-            return [line(visible(self.game.session.protocol.title)), ()]
+            return [line(visible(self.opened.session.protocol.title)), ()]
         last = self.query_one(SpaceTime).chronicle[step].event
         command = self.last_command or last.command
         return [line((visible(command), "now")), line(visible(happened(last)))]

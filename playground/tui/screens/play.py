@@ -80,34 +80,34 @@ class Play(QuizScreen):
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(PLAY)]
     story: ScriptStory
 
-    def __init__(self, game: OpenSession) -> None:
+    def __init__(self, opened: OpenSession) -> None:
         super().__init__()
-        self.game = game
-        self.hues = game.hues
-        self.story = story_of(game)
+        self.opened = opened
+        self.hues = opened.hues
+        self.story = story_of(opened)
         self.since = 0
         """The step since which changes are marked."""
         self.lecture: Lecture | None = None
         """While a lecture covers this screen, the gestures act on it and `sync` draws it."""
         self.script = ScriptGestures(self)
-        self.judge = Judge(self, game, self.show_words)
+        self.judge = Judge(self, opened, self.show_words)
         self.hearing = CommandLog(self)
         self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
         self.messages, self.faults = MessageGestures(self), FaultGestures(self)
         self.times, self.searching = TimeGestures(self), Searching(self)
-        self.valence, self.steps = Valence(self), StepShow(self, game.session, self.sync)
+        self.valence, self.steps = Valence(self), StepShow(self, opened.session, self.sync)
         self.restart = RestartGestures(self)
         self._actors: tuple[Part, ...] = (
             *(self.messages, self.faults, self.times, self.searching, self.auto),
             *(self.script, self.restart, ViewGestures(self)),
         )
-        self.panes = PlayLayout(self, self.story, game)
+        self.panes = PlayLayout(self, self.story, opened)
         self._shown: State | None = None
         self._words: dict[str, Word] = {}
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
-        self._pids = game.session.world.rules.pids
+        self._pids = opened.session.world.rules.pids
         self._views = NodeViews()
-        self._witness = Witness(game.session.history)
+        self._witness = Witness(opened.session.history)
         self._typing: AwaitMount | None = None
 
     def __getattr__(self, name: str) -> Any:
@@ -121,7 +121,7 @@ class Play(QuizScreen):
     # ---- layout and lifecycle
 
     def compose(self) -> ComposeResult:
-        session = self.game.session
+        session = self.opened.session
         yield Title()
         yield Tabs(pictured=bool(session.protocol.pictures))
         with Tiles():
@@ -137,14 +137,14 @@ class Play(QuizScreen):
         yield PropertyBar()
         yield TwoEnds(id="last")
         model = session.world.rules.model
-        scripted = self.game.playback is not None
+        scripted = self.opened.playback is not None
         yield KeyBar(suited(model.timing, scripted, liars=model.byzantine > 0))
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
         self.hearing.begin()
         self.panes.lay_out(*self.app.size)
-        self.sync(self.game.began)
+        self.sync(self.opened.began)
         self.commands.tell_problem()
         self.call_after_refresh(self.ready_to_type)
 
@@ -164,7 +164,7 @@ class Play(QuizScreen):
     async def ready_to_type(self) -> None:
         """Mount the command line and the filter, which are deferred to speed up the first frame."""
         if self._typing is None and self.is_attached:  # it may have been killed at once
-            self._typing = self.mount(*entry.rows(self.game.session), before="#keys")
+            self._typing = self.mount(*entry.rows(self.opened.session), before="#keys")
         if self._typing is not None:
             await self._typing
 
@@ -192,7 +192,7 @@ class Play(QuizScreen):
         With `until`, show the state after that step instead; the narration still shows the current
         one.
         """
-        session = self.game.session
+        session = self.opened.session
         state = session.state if until is None else session.history.at(until)
         first = max(state.step - 1, 0) if since is None else min(since, state.step)
         self.since = first
@@ -224,8 +224,10 @@ class Play(QuizScreen):
         self.script.show_answer()
 
     def show_title(self) -> None:
-        game, columns = self.game, self.app.size.width
-        ends = title_ends(game.session, game.title, columns, self.searching.told, self.auto.running)
+        opened, columns = self.opened, self.app.size.width
+        ends = title_ends(
+            opened.session, opened.title, columns, self.searching.told, self.auto.running
+        )
         self.query_one(Title).tell(*ends)
 
     def _show_effect(self) -> None:
@@ -234,7 +236,7 @@ class Play(QuizScreen):
         Do nothing during a long command, because the messages on screen may already have been
         delivered.
         """
-        state = self.game.session.state
+        state = self.opened.session.state
         if self._shown is not state or self.gone:
             return
         diagram, queue = self.query_one(SpaceTime), self.query_one(Queue)
@@ -252,9 +254,9 @@ class Play(QuizScreen):
         elif queue.flight is None:
             some = "No message matches the filter; esc clears it."
             nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
-            self._prose("effect", "preview", [nothing, *what_else(self.game)])
+            self._prose("effect", "preview", [nothing, *what_else(self.opened)])
         else:
-            found = preview(self.game.session, queue.flight)
+            found = preview(self.opened.session, queue.flight)
             title = f"what {queue.flight.name} would do · {found.title}"
             lines = preview_lines(found, columns, queue.cut())
             self._prose("effect", title, lines, origin(queue.flight))
@@ -277,13 +279,13 @@ class Play(QuizScreen):
         prose.entitle(visible(title), prose.more)
 
     def _show_verdicts(self) -> None:
-        self.query_one(PropertyBar).tell(property_rows(self.game.session, self._words))
+        self.query_one(PropertyBar).tell(property_rows(self.opened.session, self._words))
 
     def _show_story(self) -> None:
         self._prose("story", self.story.heading, self.story.lines(), self.story.hint)
         self.panes.share()
-        if self.game.place is not None or self.story.lectured:
-            leading.lead_run(self.game, self.story, self.since)
+        if self.opened.place is not None or self.story.lectured:
+            leading.lead_run(self.opened, self.story, self.since)
 
     def _show_last(self, last: StepRecord | None, steps: int) -> None:
         bar = self.query_one("#last", TwoEnds)
@@ -295,7 +297,7 @@ class Play(QuizScreen):
         command = line((" last: ", "dim"), (visible(last.command), "now"))
         if steps > 1:
             state, whole = self.commands.done
-            known = state is self.game.session.state and whole != last.command
+            known = state is self.opened.session.state and whole != last.command
             head = line((visible(whole), "now"), f" ({steps} steps) · ") if known else ()
             more = "" if known else f" ({steps} steps)"
             command = line(command[0], *head, command[1], more)

@@ -48,16 +48,21 @@ PICTURE_ROWS = range(8, 12)
 
 
 class PlayLayout:
-    def __init__(self, screen: Screen[None], story: ScriptStory, game: OpenSession) -> None:
+    def __init__(self, screen: Screen[None], story: ScriptStory, opened: OpenSession) -> None:
         self._screen, self._story = screen, story
-        scripted = bool(game.playback and (game.playback.total or game.playback.scenario.challenge))
-        nodes, pictured = len(game.session.world.rules.pids), bool(game.session.protocol.pictures)
+        scripted = bool(
+            opened.playback and (opened.playback.total or opened.playback.scenario.challenge)
+        )
+        nodes, pictured = (
+            len(opened.session.world.rules.pids),
+            bool(opened.session.protocol.pictures),
+        )
         self._needs = Needs(
             nodes,
             cache(lambda columns: story.longest(columns - FRAME) + EDGES) if scripted else None,
             cache(lambda columns, most: screen.query_one(Nodes).height_in(columns, most)),
             min(max(nodes + 1 + EDGES, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
-            _queue_columns(game.session.nodes),
+            _queue_columns(opened.session.nodes),
         )
         self._size = Size()
         self._plan: Plan = {}

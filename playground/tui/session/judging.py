@@ -24,17 +24,17 @@ class Judge:
     """Computes the verdicts for a screen's current state and passes them to `show`."""
 
     def __init__(
-        self, screen: Screen[None], game: OpenSession, show: Callable[[dict[str, Word]], None]
+        self, screen: Screen[None], opened: OpenSession, show: Callable[[dict[str, Word]], None]
     ) -> None:
         self._screen = screen
-        self._game = game
+        self._opened = opened
         self._show = show
         self._judging: Timer | None = None
 
     def soon(self) -> None:
         """Schedule the verdicts for the next idle period."""
         self.no_more()
-        session = self._game.session
+        session = self._opened.session
         goals = {p.name for p in session.properties if p.kind == "eventually"}
         broken = {b.property for b in session.state.broken}
         if goals - set(session.state.goals) - broken:
@@ -50,7 +50,7 @@ class Judge:
         """Compute for one time slice, and schedule the next unless the state has changed."""
         self._judging = None
         until = perf_counter() + SLICE
-        while self._game.session.state is state:
+        while self._opened.session.state is state:
             try:
                 next(slowly)
             except StopIteration as stop:

@@ -19,18 +19,18 @@ def lead_page(part: CoursePlace) -> None:
     tell(_place(part, None))
 
 
-def lead_run(game: OpenSession, story: Questions, since: int, look: Look = USUAL) -> None:
+def lead_run(opened: OpenSession, story: Questions, since: int, look: Look = USUAL) -> None:
     """Publish a single run.  Followers replay its journal, so it may leave the script at will."""
-    script = game.playback
-    place = _asking(_place(game.place, script.file.path if script else None), story)
+    script = opened.playback
+    place = _asking(_place(opened.place, script.file.path if script else None), story)
     if script is not None:
         done, left = script.done, script.left
         if left is not None:
             done = sum(taken.stop <= left + 1 for taken, _ in script.told)
         place = place._replace(step=done, diverged=left is not None)
-    if game.journal.writing:
+    if opened.journal.writing:
         with suppress(OSError):
-            journal = game.journal.path
+            journal = opened.journal.path
             place = place._replace(journal=str(journal), size=journal.stat().st_size)
     tell(place._replace(since=since, look=look))
 

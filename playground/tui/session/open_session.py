@@ -64,9 +64,9 @@ class OpenSession:
         """
         if scenarios.exists(name):
             playback = Playback(scenario.load(scenarios.find(name)))
-            game = cls(playback.session, playback, Journal.begin(playback.session, playback))
-            game._go_to(playback.scenario.start if until is None else until)
-            return game
+            opened = cls(playback.session, playback, Journal.begin(playback.session, playback))
+            opened._go_to(playback.scenario.start if until is None else until)
+            return opened
         if until:
             raise BadInput(f"{name} has no script; --until works only with a scenario")
         return cls.free_play(catalog.load(name), setup or {})
@@ -122,10 +122,10 @@ class OpenSession:
         course.
         """
         playback = Playback(scenario.load(scenarios.find(name)))
-        game = cls(playback.session, playback, Journal(Path()))
-        game._is_example = True
-        game._go_to(playback.scenario.start)
-        return game
+        opened = cls(playback.session, playback, Journal(Path()))
+        opened._is_example = True
+        opened._go_to(playback.scenario.start)
+        return opened
 
     def _go_to(self, number: int) -> None:
         """Execute the script up to step `number`. These steps can be undone."""
@@ -141,9 +141,9 @@ class OpenSession:
         assert resumed is not None, "even a stopped task has a result"
         log = Journal.go_on(resumed)
         log.renew()
-        game = cls(resumed.session, resumed.playback, log)
-        game.journal.problem = game.journal.problem or resumed.problem
-        return game
+        opened = cls(resumed.session, resumed.playback, log)
+        opened.journal.problem = opened.journal.problem or resumed.problem
+        return opened
 
     @classmethod
     def of_lane(cls, title: str, session: Session, past: Sequence[str]) -> OpenSession:

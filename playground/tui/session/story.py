@@ -50,22 +50,24 @@ SHORT = 45
 class ScriptStory(Questions):
     """Narrates the script of an open session."""
 
-    def __init__(self, game: OpenSession) -> None:
+    def __init__(self, opened: OpenSession) -> None:
         super().__init__()
-        self._game = game
-        self._divergence = Divergence(game.playback) if game.playback else None
-        self._preloaded = bool(game.playback and game.playback.done >= game.playback.scenario.start)
+        self._opened = opened
+        self._divergence = Divergence(opened.playback) if opened.playback else None
+        self._preloaded = bool(
+            opened.playback and opened.playback.done >= opened.playback.scenario.start
+        )
         self._graded: tuple[State, Grade] | None = None
         self.trail: Trail | None = None  # the trace that a search found
 
     @property
     def walked(self) -> int | None:
         """The number of steps taken along the search's trace, or None if the run is not on it."""
-        return self.trail.at(self._game.session) if self.trail is not None else None
+        return self.trail.at(self._opened.session) if self.trail is not None else None
 
     def longest(self, columns: int) -> int:
         """Estimate the lines of the script's longest step, with its question."""
-        script = self._game.playback
+        script = self._opened.playback
         assert script is not None
         pages = [[script.scenario.title, *script.scenario.lesson.split("\n\n"), ""]]
         for step in script.scenario.step:
@@ -89,7 +91,7 @@ class ScriptStory(Questions):
     @property
     def place(self) -> str:
         """The position in the trace or the script, such as "3 of 8"; "" without either."""
-        playback = self._game.playback
+        playback = self._opened.playback
         if self.trail is not None and (done := self.walked) is not None:
             return f"{done} of {len(self.trail.answer.told)}"
         return f"{playback.done} of {playback.total}" if playback and playback.total else ""
@@ -102,8 +104,8 @@ class ScriptStory(Questions):
         if self._task is not None:
             solved = (grade := self._grade) is not None and not grade.wrong
             return "✓ challenge solved" if solved else f"challenge · {self.place}".rstrip(" ·")
-        playback = self._game.playback
-        left = playback is not None and self._game.scripted and playback.left is not None
+        playback = self._opened.playback
+        left = playback is not None and self._opened.scripted and playback.left is not None
         back = f" · off script, {key_of('return')} returns" if left else ""
         return f"narration · {self.place}{back}" if self.place else "narration"
 
@@ -121,13 +123,13 @@ class ScriptStory(Questions):
     @property
     def proof(self) -> int | None:
         """The step that demonstrates the answer, once that is revealed."""
-        if self.question is None or not self.answered or self._game.playback is None:
+        if self.question is None or not self.answered or self._opened.playback is None:
             return None
-        return self._game.playback.proof(self._question()[1])
+        return self._opened.playback.proof(self._question()[1])
 
     def told(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the lesson's summary."""
-        playback = self._game.playback
+        playback = self._opened.playback
         assert playback is not None
         if reason := self.withheld:
             return [reason]
@@ -136,13 +138,13 @@ class ScriptStory(Questions):
         return paragraphs(playback.scenario.step[playback.done - 1].say)
 
     def _question(self) -> tuple[Question | None, int]:
-        playback = self._game.playback
+        playback = self._opened.playback
         if playback is None or not playback.done or self.withheld:
             return None, 0
         return playback.scenario.step[playback.done - 1].ask, playback.done
 
     def lines(self) -> list[Line]:
-        playback = self._game.playback
+        playback = self._opened.playback
         lines = self.needed()
         if self.walked is not None or self._grade:
             return lines
@@ -165,18 +167,18 @@ class ScriptStory(Questions):
 
     def _ways_on(self) -> Iterator[Line]:
         """Yield the keys that continue a run that has left the script."""
-        playback = self._game.playback
+        playback = self._opened.playback
         if playback is None or playback.left is None:
             return
         yield line((f"{key_of('run')} ", "key"), ("runs the protocol from here.", "dim"))
-        if self._game.scripted:
+        if self._opened.scripted:
             commands = visible(" · ".join(playback.scenario.step[playback.done].do))
             tries = "tries the script's next step" + (f": {commands}" if commands else ".")
             yield line((f"{key_of('next')} ", "key"), (tries, "dim"))
 
     @cached_property
     def _task(self) -> Task | None:
-        playback = self._game.playback
+        playback = self._opened.playback
         if playback is None or playback.scenario.challenge is None:
             return None
         return grading.Task(playback.file)
@@ -193,7 +195,7 @@ class ScriptStory(Questions):
     @property
     def _grade(self) -> Grade | None:
         """The grade of a challenge whose goal has been reached, whether or not by allowed moves."""
-        session, task = self._game.session, self._task
+        session, task = self._opened.session, self._task
         if task is None:
             return None
         state = session.state
@@ -244,7 +246,7 @@ class ScriptStory(Questions):
     @property
     def passed(self) -> bool:
         """Whether the user has taken steps that follow neither the script nor a search's trace."""
-        playback = self._game.playback
+        playback = self._opened.playback
         return self.walked is None and playback is not None and playback.passed
 
     def needed(self) -> list[Line]:
@@ -253,7 +255,7 @@ class ScriptStory(Questions):
         """
         if self.trail is not None and (walked := self.walked) is not None:
             return way(self.trail.answer, walked)
-        playback = self._game.playback
+        playback = self._opened.playback
         if playback is None:
             return []
         if grade := self._grade:
@@ -272,14 +274,14 @@ class ScriptStory(Questions):
         """The keys that answer the open question or, at the end, continue the course."""
         if self.open:
             return how_to_answer(self, key_of("next"))
-        playback = self._game.playback
+        playback = self._opened.playback
         over = playback is not None and 0 < playback.total == playback.done
-        return next_one(self._game.following) if over and self.walked is None else ""
+        return next_one(self._opened.following) if over and self.walked is None else ""
 
     @cached_property
     def _protocol(self) -> list[Line]:
         """The text for free play: the first keys to try, and the protocol's description."""
-        protocol = self._game.session.protocol
+        protocol = self._opened.session.protocol
         lines = [line((visible(protocol.title), "strong")), *promise(protocol)]
         hint = line(
             (f"{key_of('next')} ", "key"),

@@ -24,18 +24,18 @@ INSTRUCTIONS = {
 }
 
 
-def story_of(game: OpenSession) -> ScriptStory:
+def story_of(opened: OpenSession) -> ScriptStory:
     """Return the narrator for a session: a tutorial's, if its scenario has exercises."""
-    if game.playback is not None and game.playback.scenario.exercise:
-        return TutorialStory(game, game.playback)
-    return ScriptStory(game)
+    if opened.playback is not None and opened.playback.scenario.exercise:
+        return TutorialStory(opened, opened.playback)
+    return ScriptStory(opened)
 
 
 class TutorialStory(ScriptStory):
     """Narrates the script as usual, and then sets the exercises."""
 
-    def __init__(self, game: OpenSession, playback: Playback) -> None:
-        super().__init__(game)
+    def __init__(self, opened: OpenSession, playback: Playback) -> None:
+        super().__init__(opened)
         self._playback = playback
         self._exercises = playback.scenario.exercise
         self._read = sum(len(step.do) for step in playback.scenario.step)  # of the transcript
@@ -45,7 +45,7 @@ class TutorialStory(ScriptStory):
     @property
     def _waiting(self) -> Exercise | None:
         """The exercise that is waiting, after the commands so far; None once all are done."""
-        entries = self._game.session.transcript
+        entries = self._opened.session.transcript
         while self._read < len(entries) and self._completed < len(self._exercises):
             command, end, _ = entries[self._read]
             back = self._read > 0 and end.step < entries[self._read - 1].end.step
@@ -65,7 +65,7 @@ class TutorialStory(ScriptStory):
 
     @property
     def _active(self) -> bool:
-        return self.walked is None and not self._game.scripted and not self.open
+        return self.walked is None and not self._opened.scripted and not self.open
 
     @property
     def exercise(self) -> list[Line]:
@@ -74,7 +74,7 @@ class TutorialStory(ScriptStory):
 
     @property
     def withheld(self) -> Line:
-        return super().withheld if self._game.scripted else ()
+        return super().withheld if self._opened.scripted else ()
 
     @property
     def heading(self) -> str:
@@ -112,7 +112,7 @@ class TutorialStory(ScriptStory):
 
     def _instruction(self, exercise: Exercise) -> Line:
         """Name the key for the exercise, or the way out if the run has made it impossible."""
-        state, action = self._game.session.state, exercise.action
+        state, action = self._opened.session.state, exercise.action
         messages = (
             f for f in state.flights.values() if action != "deliver" or not why_not(state, f)
         )
