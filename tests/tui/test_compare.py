@@ -278,14 +278,14 @@ async def test_no_notice_covers_an_end_as_the_script_says_it_and_what_is_told_is
 async def test_all_of_the_narration_is_in_sight_or_a_key_away(name: str) -> None:
     async with starting(beside(name)) as d:
         screen = d.app.screen
-        story, differences = screen.query_one("#story", Prose), screen.query_one("#differences")
+        narration, differences = screen.query_one("#story", Prose), screen.query_one("#differences")
         assert isinstance(screen, Compare) and isinstance(differences, Prose)
         while screen.side_by_side.done < screen.side_by_side.total:
             await d.press("space")
-            assert story.count() <= story.rows and differences.count() <= differences.rows
+            assert narration.count() <= narration.rows and differences.count() <= differences.rows
         await d.pilot.resize_terminal(80, 24)
         await d.press("M")
-        await d.until(lambda: story.count() <= story.rows)
+        await d.until(lambda: narration.count() <= narration.rows)
         assert differences.count() <= differences.rows
         await d.press("colon")
         assert "esc closes" in d.text()

@@ -32,7 +32,7 @@ async def test_space_leads_through_a_course_and_m_back_to_its_parts() -> None:
         assert "Read this." in d.text() and d.where == "Page"
         await d.press("space")
         assert d.where == "Play"
-        while d.play.opened.scripted or d.play.story.open:
+        while d.play.opened.scripted or d.play.narrator.open:
             await d.press("space")
         assert not d.notices() and d.play.opened.following is not None
         await d.press("space")

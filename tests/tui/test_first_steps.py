@@ -12,7 +12,7 @@ from playground.tui.app import Playground, last_left, side_by_side
 from playground.tui.dialogs.pages import help_page
 from playground.tui.keys.actions import PLAY
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.tutorial import story_of
+from playground.tui.session.tutorial import narrator_for
 from tests.tui.driver import on_screen, playing, starting
 
 
@@ -45,7 +45,7 @@ async def test_the_tutorial_waits_recovers_from_detours_and_resumes():
     task.finish()
     resumed = OpenSession.resumed(task)
     resumed.close()
-    assert story_of(resumed).heading == "tutorial · 3 of 8"
+    assert narrator_for(resumed).heading == "tutorial · 3 of 8"
 
 
 @on_screen

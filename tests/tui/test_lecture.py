@@ -70,7 +70,7 @@ async def test_a_question_stays_large_however_many_vote() -> None:
     async with playing(size=(120, 40)) as d:
         await d.press("L", "space", "space", "space")
         for number, votes in ((1, 98), (2, 1), (3, 50)):
-            lecture(d).story.votes[number] = votes - 1
+            lecture(d).narrator.votes[number] = votes - 1
             await d.press(str(number))
         assert written_large(d, "Which value can still be chosen?")
         await d.press("Z")
@@ -83,14 +83,14 @@ async def test_a_question_stays_large_however_many_vote() -> None:
 async def test_a_question_is_large_also_above_choices_too_long_for_that() -> None:
     async with playing("px_happy", (100, 30)) as d:
         await d.press("L", "tab")
-        while not lecture(d).story.open:
+        while not lecture(d).narrator.open:
             await d.press("space")
         assert written_large(d, "After which event", MEDIUM)
         narration = d.app.screen.query_one(Narration)
         [(rows, columns, _), (below, _, number), *_] = narration.places()
         assert "when p1 has sent its Accepts" in d.text() and below[0] == rows[-1] + 1
         await d.pilot.click(narration, offset=(columns[len(columns) // 2], below[0]))
-        assert lecture(d).story.votes == {number: 1}
+        assert lecture(d).narrator.votes == {number: 1}
 
 
 @on_screen

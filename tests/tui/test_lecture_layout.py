@@ -22,7 +22,7 @@ async def sweep(name, size):
         for _ in d.play.opened.playback.play():
             screen.sync(0)
             large, narration = heights(screen), screen.query_one("#narration")
-            assert narration.count() <= large["narration"] and not screen.story.withheld
+            assert narration.count() <= large["narration"] and not screen.narrator.withheld
             screen.action_large()
             plain = heights(screen)
             screen.action_large()

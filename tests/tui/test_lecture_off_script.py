@@ -35,7 +35,7 @@ async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_q
         assert "4 of 11" in d.text() and DIVERGED in d.text()
         await d.press("B")
         assert d.where == "Lecture" and d.step == 8 and QUESTION in d.text()
-        assert d.play.story.open and not d.play.story.votes
+        assert d.play.narrator.open and not d.play.narrator.votes
 
 
 @on_screen

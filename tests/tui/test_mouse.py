@@ -138,7 +138,7 @@ async def test_the_audience_may_be_counted_by_clicks_on_the_choices() -> None:
             assert set(places) == {1, 2, 3}, size
             for number in (2, 3, 3):
                 await click_at(d, *places[number])
-            assert lecture.story.votes == {2: 1, 3: 2}, size
+            assert lecture.narrator.votes == {2: 1, 3: 2}, size
             await d.press("space")  # known now: a click goes on
             step = d.step
             await click_at(d, *places[2])

@@ -295,7 +295,7 @@ async def test_a_notice_is_up_once_however_often_it_is_called_for() -> None:
 @on_screen
 async def test_after_the_script_it_says_how_to_go_on() -> None:
     async with playing("consensus/px_happy") as d:
-        while d.play.opened.scripted or d.play.story.open:
+        while d.play.opened.scripted or d.play.narrator.open:
             assert "End of the script" not in d.text()
             await d.press("space")
         step = d.step

@@ -4,8 +4,8 @@ import pytest
 
 from playground.text.styled_text import plain
 from playground.tui.app import Playground, side_by_side
+from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory
 from tests.tui.driver import DUEL, on_screen, playing, starting
 
 DIVERGED = "This run has diverged from the script. B returns to it."
@@ -29,8 +29,8 @@ def lesson(home, phase="prepare"):
     return str(path)
 
 
-def read(story):
-    return "\n".join(map(plain, story.lines()))
+def read(narrator):
+    return "\n".join(map(plain, narrator.lines()))
 
 
 async def click(d, text, times=1):
@@ -61,52 +61,54 @@ async def test_a_double_click_on_a_wrapped_choice_answers_and_stays(home):
 @on_screen
 async def test_a_comparison_takes_answers_and_hides_its_narration_off_the_script():
     async with starting(Playground(lanes=side_by_side("cap_tour", 0))) as d:
-        story = d.app.screen.story
-        while not story.open:
+        narrator = d.app.screen.narrator
+        while not narrator.open:
             await d.press("space")
-        question = story.question
+        question = narrator.question
         await d.press(str(question.choices.index(question.answer) + 1))
         assert "Correct." in d.text()
         await d.press("F", "space")
-        assert "has diverged" in d.text() and story.question is None
+        assert "has diverged" in d.text() and narrator.question is None
         await d.press("B")
-        assert "has diverged" not in d.text() and story.question == question
+        assert "has diverged" not in d.text() and narrator.question == question
 
 
 @pytest.mark.parametrize("command", ["deliver Accept p1>*", "drop m7", "crash p1"])
 def test_a_fault_hides_this_question_and_later_narration(command):
     opened = OpenSession.open(DUEL, 3)
-    story = ScriptStory(opened)
+    narrator = ScriptNarrator(opened)
     opened.session.say(command)
-    assert DIVERGED in read(story) and "?" not in read(story) and not story.reveal()
+    assert DIVERGED in read(narrator) and "?" not in read(narrator) and not narrator.reveal()
     opened.playback.next()
-    assert [*map(plain, story.told())] == [DIVERGED]
+    assert [*map(plain, narrator.told())] == [DIVERGED]
     opened.session.say(f"goto {opened.playback.left}")
-    assert story.open and DIVERGED not in read(story)
+    assert narrator.open and DIVERGED not in read(narrator)
 
 
 def test_a_detour_that_changes_nothing_keeps_the_narration():
     opened = OpenSession.open(DUEL, 3)
-    story = ScriptStory(opened)
+    narrator = ScriptNarrator(opened)
     opened.session.say("duplicate m7")
     opened.session.say("drop m7'")
-    assert story.open
+    assert narrator.open
     opened.playback.next()
-    assert not story.withheld
+    assert not narrator.withheld
 
 
 def test_the_middle_of_a_step_is_not_narrated_by_the_step_before():
     opened = OpenSession.open(DUEL, 4)
     opened.session.say("undo")
-    assert read(ScriptStory(opened)) == "Step 4 of the script is partly undone. space completes it."
+    assert (
+        read(ScriptNarrator(opened)) == "Step 4 of the script is partly undone. space completes it."
+    )
 
 
 def test_a_failed_expectation_replaces_the_narration(home):
-    text = read(ScriptStory(OpenSession.open(lesson(home, "done"), 1)))
+    text = read(ScriptNarrator(OpenSession.open(lesson(home, "done"), 1)))
     assert "expected p1.phase = done" in text and "prepares" not in text and "Next?" not in text
 
 
 def test_a_challenge_keeps_its_task_while_the_student_moves():
     opened = OpenSession.open("new_then_old", 1)
     opened.session.say("step")
-    assert ":ask r1 Read" in read(ScriptStory(opened))
+    assert ":ask r1 Read" in read(ScriptNarrator(opened))

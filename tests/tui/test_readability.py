@@ -11,7 +11,7 @@ from playground.text.terms import TERMS
 from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
 from playground.tui.gestures import step_show
-from playground.tui.session.story import sources
+from playground.tui.session.narrator import sources
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.poster import poster
 from playground.tui.widgets.queue import Queue

@@ -16,16 +16,16 @@ SIZES = [(120, 40), (80, 24)]
 
 async def check_script(name, size):
     async with playing(name, size) as d:
-        queue, story = d.play.query_one("#queue"), d.play.query_one("#story")
+        queue, narration = d.play.query_one("#queue"), d.play.query_one("#story")
         place = queue.region.offset, queue.region.width
-        while d.play.opened.scripted or d.play.story.open:
+        while d.play.opened.scripted or d.play.narrator.open:
             await d.press("space")
             await d.until(lambda: d.where == "Play")
             assert (queue.region.offset, queue.region.width) == place and queue.rows > 0
-            whole = story.takes(d.play.story.needed(), story.columns) <= story.rows
-            assert story.display and (whole or (size[1] < 30 and "↓ more" in d.text()))
-            if d.play.story.question and d.play.story.answered:
-                assert "✓ " in "".join(d.text().splitlines()[2 : story.region.bottom])
+            whole = narration.takes(d.play.narrator.needed(), narration.columns) <= narration.rows
+            assert narration.display and (whole or (size[1] < 30 and "↓ more" in d.text()))
+            if d.play.narrator.question and d.play.narrator.answered:
+                assert "✓ " in "".join(d.text().splitlines()[2 : narration.region.bottom])
 
 
 @pytest.mark.parametrize("size", SIZES)
@@ -50,9 +50,9 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
     for nodes, longest in product((1, 5, 50), (None, lambda _: 9)):
         needs = Needs(nodes, longest, lambda _, most, n=nodes: min(n + 3, most), 8, 55)
         queues = set()
-        for tab, story in product(tabs, (None, lambda _: 4, lambda _: 90)):
+        for tab, narration in product(tabs, (None, lambda _: 4, lambda _: 90)):
             companion = "cluster" if tab == "cluster" else "picture"
-            plan = planner(area, needs, Wishes(tab, story, companion))
+            plan = planner(area, needs, Wishes(tab, narration, companion))
             assert tab in plan and all(r.area and area.contains_region(r) for r in plan.values())
             assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
             assert sum(region.area for region in plan.values()) == area.area
@@ -81,7 +81,7 @@ async def test_the_code_trace_of_a_past_step_is_reachable_on_80x24():
 async def test_the_result_column_and_the_answer_fit_on_100x30():
     async with playing("om1_n4_commander", (100, 30), until=11) as d:
         await d.press("space")
-        assert "decides" in d.text() and f"✓ {d.play.story.question.answer}"[:30] in d.text()
+        assert "decides" in d.text() and f"✓ {d.play.narrator.question.answer}"[:30] in d.text()
 
 
 @on_screen

@@ -22,7 +22,7 @@ from playground.tui.dialogs.pick_screen import Item
 from playground.tui.keys.actions import GROUPS, UserAction, offered
 from playground.tui.keys.keynames import printed
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.prose import StoryPane
+from playground.tui.widgets.prose import NarrationPane
 from playground.values import replace
 from playground.views.moments import branches, changed
 from playground.views.node_rows import VariableRow, pane_error
@@ -103,7 +103,7 @@ def pane_help(pane: Widget | None) -> list[Item]:
     keys = {" ".join(map(printed, b.key.split(","))): b.description for b in own}
     longest = max(map(len, keys), default=0) + 2
     items += [Item(line((f"  {k:<{longest}}", "key"), told), "", 16) for k, told in keys.items()]
-    return [*items, *map(_term, pane.terms if isinstance(pane, StoryPane) else ())]
+    return [*items, *map(_term, pane.terms if isinstance(pane, NarrationPane) else ())]
 
 
 class _Row(NamedTuple):

@@ -40,7 +40,7 @@ class Dialogs(Part):
         make, say = partial(maker, session), self.play.commands.say
         try:
             screen = form_screen.FormScreen(
-                make, say, values or {}, look, self._used, self.play.story.exercise
+                make, say, values or {}, look, self._used, self.play.narrator.exercise
             )
         except BadInput as error:
             self.play.notice(error.sentence)

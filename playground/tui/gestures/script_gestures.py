@@ -32,28 +32,28 @@ class ScriptGestures(Part):
         if self.play.auto.running:
             self.play.auto.run_or_pause()
             return
-        if self.play.story.found_more:  # follow the trace that a search found
+        if self.play.narrator.found_more:  # follow the trace that a search found
             self.play.commands.act("redo")
             self.play.query_one(Tabs).mark("story")
             return
         if self.play.opened.playback is None or not self.play.opened.playback.total:
             self.play.auto.step()
             return
-        if self.play.story.exercise:
+        if self.play.narrator.exercise:
             self.play.panes.show("story")
             self.play.notice("your turn: ▸ in the tutorial names the key to press", wrong=False)
             return
-        if self.play.story.reveal():
+        if self.play.narrator.reveal():
             self.show_answer()
             return
         if self.play.opened.playback.done == self.play.opened.playback.total:
-            if self.play.opened.place is not None and not self.play.story.passed:
+            if self.play.opened.place is not None and not self.play.narrator.passed:
                 self.play.app.call_later(self.play.app.run_action, "following")
                 return
-            if self.play.story.passed and self.play.story.withheld:  # free play has begun
+            if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
                 self.play.auto.step()
             else:
-                self._bring_story()  # it says that this is the end
+                self._reveal_narration()  # it says that this is the end
             return
         first = self.play.opened.session.state.step
         try:
@@ -71,10 +71,10 @@ class ScriptGestures(Part):
         """Show the revealed answer, and the step that proves it."""
         self.play.sync(self.play.since)
         self.play.query_one(Tabs).mark("story")
-        if self.play.story.proof is not None:
-            self.pane(SpaceTime).point(self.play.story.proof)
+        if self.play.narrator.proof is not None:
+            self.pane(SpaceTime).point(self.play.narrator.proof)
             self.play.query_one(Tabs).mark("diagram")
-        self._bring_story()
+        self._reveal_narration()
 
     def action_return(self) -> None:
         """Return to the last state that the script alone produced."""
@@ -89,7 +89,7 @@ class ScriptGestures(Part):
             self.play.commands.act(GoToCommand(str(step)))
             self.play.sync(script.began)
 
-    def _bring_story(self) -> None:
+    def _reveal_narration(self) -> None:
         """Show the narration if it is hidden, so that a question is read before it is answered."""
         if self.play.query_one("#story", Prose).hidden:
             self.play.panes.show("story")
@@ -113,7 +113,7 @@ class ScriptGestures(Part):
             stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._next_failed(first, wrong or stopped)
             return
-        failed = self.play.story.heard(played)
+        failed = self.play.narrator.heard(played)
         failed += (
             [] if self.play.opened.scripted else [e for e in self.play.opened.end() if not e.ok]
         )
@@ -124,8 +124,8 @@ class ScriptGestures(Part):
         else:
             self.play.sync(self.play.since)
         self.play.query_one(Tabs).mark("story")
-        if self.play.story.open:
-            self._bring_story()
+        if self.play.narrator.open:
+            self._reveal_narration()
         if self.play.opened.left is not None:  # the expectations are about another run
             return
         for e in failed:

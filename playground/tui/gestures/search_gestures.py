@@ -204,7 +204,7 @@ class Searching(Part):
             self.play.sync(min(search.step, session.state.step))
             self.play.notice(error.sentence)
             return
-        self.play.story.trail = trail
+        self.play.narrator.trail = trail
         self.play.commands.did(trail.first)
         if back := trail.last - trail.first - int(where):
             session.do(c.UndoCommand(back))

@@ -26,9 +26,9 @@ from playground.tui.screens.course import Page
 from playground.tui.screens.lecture_layout import Alone
 from playground.tui.screens.lecture_view import LectureView
 from playground.tui.screens.presenter import Presenter
-from playground.tui.session.lane_story import LaneStory
+from playground.tui.session.comparison_narrator import ComparisonNarrator
+from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 
@@ -66,7 +66,7 @@ class Watching:
 
 def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
     """Take over what all lectures have: the question, the letters and the blank screen."""
-    screen.story.adopt(here.told, Counter(dict(here.votes)))
+    screen.narrator.adopt(here.told, Counter(dict(here.votes)))
     screen.set_class(here.look.blank, "-blank")
     if here.look.large != before.large:  # otherwise a follower's own choice stays
         screen._large = here.look.large
@@ -84,7 +84,7 @@ class WatchedLecture(Watching, LectureView):
                 pass
             session, since = playback.session, playback.began
         opened = OpenSession(session, playback, Journal(Path()))
-        super().__init__(opened, ScriptStory(opened), since)
+        super().__init__(opened, ScriptNarrator(opened), since)
         self.here = here
         _adopt(self, here, Look())
 
@@ -117,7 +117,7 @@ class WatchedComparison(Watching, ComparisonView):
             lanes.next()
         for command in here.detour:
             lanes.finish(lanes.begin(command or None))
-        super().__init__(lanes, LaneStory(lanes), None)
+        super().__init__(lanes, ComparisonNarrator(lanes), None)
         self.here = here
         _adopt(self, here, Look())
         self._pictured = here.look.pictures

@@ -28,8 +28,8 @@ from playground.tui.keys.actions import COMPARE, bindings, key_of
 from playground.tui.lazy import later
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.screens.quiz import QuizScreen
-from playground.tui.session.lane_story import LaneStory
-from playground.tui.session.story import (
+from playground.tui.session.comparison_narrator import ComparisonNarrator
+from playground.tui.session.narrator import (
     asked,
     bright,
     failure,
@@ -42,7 +42,7 @@ from playground.tui.widgets.bars import Buttons, KeyBar, Title, TwoEnds
 from playground.tui.widgets.ground import take
 from playground.tui.widgets.lane import LaneState, LaneView
 from playground.tui.widgets.lines import FRAME
-from playground.tui.widgets.prose import Prose, StoryPane
+from playground.tui.widgets.prose import NarrationPane, Prose
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.canvas import Lanes
 
@@ -81,7 +81,7 @@ class Compare(QuizScreen, CommandScreen):
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "compare.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(COMPARE)]
-    story: LaneStory
+    narrator: ComparisonNarrator
 
     class Opened(Message):
         """Asks the app to open a lane as a session of its own."""
@@ -98,8 +98,8 @@ class Compare(QuizScreen, CommandScreen):
         super().__init__()
         self.place = place
         self.side_by_side = side_by_side
-        self.story = LaneStory(side_by_side)
-        self.hues = self.story.hues
+        self.narrator = ComparisonNarrator(side_by_side)
+        self.hues = self.narrator.hues
         self.chosen = 0
         self._lanes = [
             LaneView(number, name, session)
@@ -109,7 +109,7 @@ class Compare(QuizScreen, CommandScreen):
     def compose(self) -> ComposeResult:
         yield Title()
         with Container(id="told"):
-            yield StoryPane("narration")
+            yield NarrationPane("narration")
             yield Prose(id="differences", indent=2, title="differences")
         with Horizontal(id="lanes"):
             yield from self._lanes
@@ -145,12 +145,12 @@ class Compare(QuizScreen, CommandScreen):
 
     def _arrange(self) -> None:
         """Size the narration first, leaving a minimum height for the lanes."""
-        story, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
-        if not story.columns:
+        pane, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
+        if not pane.columns:
             return  # there was no layout yet
         rows, told = self.size.height - BARS, self.query_one("#told")
         lanes = 0 if self.has_class("-told") else max(rows // 3, LEAST_LANE)
-        tale, differing = story.count() + FRAMED, apart.count() + FRAMED
+        tale, differing = pane.count() + FRAMED, apart.count() + FRAMED
         if self.has_class("-alone"):  # one above the other
             verdicts = min(differing, len(self._lanes) + 1 + FRAMED, rows // 2)
             tale = max(min(tale, rows - verdicts), LEAST_TOLD)
@@ -158,10 +158,10 @@ class Compare(QuizScreen, CommandScreen):
                 differing = verdicts
             if rows - tale - differing < LEAST_TOLD:  # too little is left for a lane
                 differing = rows - tale
-            take(story, tale)
+            take(pane, tale)
             take(told, tale + differing if lanes else None)
         else:
-            story.styles.height = "100%"
+            pane.styles.height = "100%"
             if not self.has_class("-tall"):  # the lanes show the same, and need the room
                 differing = min(differing, rows // 3)
             most = rows - max(rows * 2 // 5, LEAST_LANE)
@@ -191,34 +191,34 @@ class Compare(QuizScreen, CommandScreen):
             line((f" {title}", "strong"), (" · side by side", "dim")),
             line((f"step {where} ", "")),
         )
-        story = self.query_one("#story", Prose)
+        pane = self.query_one("#story", Prose)
         over = side_by_side.done == side_by_side.total
         hint = next_one(self.following) if over else ""
-        if self.story.open:
-            hint = how_to_answer(self.story, key_of("next", COMPARE))
-        story.say(self._story(), about=hint)
-        story.entitle(f"narration · {where}", story.more)
+        if self.narrator.open:
+            hint = how_to_answer(self.narrator, key_of("next", COMPARE))
+        pane.say(self._narration(), about=hint)
+        pane.entitle(f"narration · {where}", pane.more)
         self.query_one("#differences", Prose).say(self._differences())
         self._arrange()
-        if self.place is not None or self.story.lectured:
-            leading.lead_lanes(self.place, side_by_side, self.story)
+        if self.place is not None or self.narrator.lectured:
+            leading.lead_lanes(self.place, side_by_side, self.narrator)
 
     def show_answer(self) -> None:
         self.sync()
 
-    def _story(self) -> list[Line]:
+    def _narration(self) -> list[Line]:
         comparison = self.side_by_side.comparison
         if not self.side_by_side.rows:
             about = [line((visible(comparison.title), "strong")), *paragraphs(comparison.lesson)]
             about.append(line((f"{key_of('next', COMPARE)} ", "key"), "starts the script."))
             return [*about, *sources(comparison.seeds)]
         row = self.side_by_side.rows[-1]
-        if self.story.withheld:
-            return self.story.told()
+        if self.narrator.withheld:
+            return self.narrator.told()
         told = [
             *recap(comparison, row.number),
             *map(bright, paragraphs(row.say)),
-            *asked(self.story),
+            *asked(self.narrator),
         ]
         if self.side_by_side.done == self.side_by_side.total:
             told += [line(("End of the script. ", "strong"), "Continue on your own.")]
@@ -229,7 +229,9 @@ class Compare(QuizScreen, CommandScreen):
         if not self.side_by_side.rows:
             return [line(("Nothing has happened yet.", "dim"))]
         row = self.side_by_side.rows[-1]
-        failed = [(name, e) for name, e in row.expectations if not e.ok and self.story.left is None]
+        failed = [
+            (name, e) for name, e in row.expectations if not e.ok and self.narrator.left is None
+        ]
         lines = [line((f"{visible(name)}: ", "strong"), *failure(e)) for name, e in failed]
         if self.has_class("-alone"):  # the other lanes are hidden, with their verdicts
             lines += availability_lines(self.side_by_side, self.app.size.width - FRAME)
@@ -270,9 +272,9 @@ class Compare(QuizScreen, CommandScreen):
         """Finish a turn and show its result."""
         row = self.side_by_side.finish(turning)
         if self.side_by_side.turns[-1].complete:
-            self.story.ask_anew(row.number)
+            self.narrator.ask_anew(row.number)
         self.sync()
-        if self.story.left is None and self.side_by_side.done == self.side_by_side.total:
+        if self.narrator.left is None and self.side_by_side.done == self.side_by_side.total:
             self._tell_end()
 
     def _tell_end(self) -> None:
@@ -301,7 +303,7 @@ class Compare(QuizScreen, CommandScreen):
     def action_next(self) -> None:
         """Reveal the answer or take the next step. After the last step, continue the course."""
         side_by_side = self.side_by_side
-        if self.story.reveal():
+        if self.narrator.reveal():
             self.sync()
         elif self.place is None or side_by_side.done < side_by_side.total:
             self._act()
@@ -314,9 +316,9 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_return(self) -> None:
         """Undo everything since the script was left."""
-        if self.story.left is None:
+        if self.narrator.left is None:
             self._tell("this run already follows the script")
-        while self.story.left is not None:
+        while self.narrator.left is not None:
             self.side_by_side.back()
         self.sync()
 
@@ -353,7 +355,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_copy(self) -> None:
         """Copy the narration and the differences to the clipboard."""
-        told = [plain(each) for each in (*self._story(), *self._differences())]
+        told = [plain(each) for each in (*self._narration(), *self._differences())]
         self.app.copy_to_clipboard("\n".join(told))
         self._tell("copied the narration and the differences")
 

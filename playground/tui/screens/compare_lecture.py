@@ -15,7 +15,7 @@ from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE, key_of
 from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES
 from playground.tui.screens.presenter import Presenter
-from playground.tui.session.lane_story import LaneStory
+from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import lead_lanes
 from playground.tui.widgets.board import Board
 from playground.tui.widgets.ground import take
@@ -36,15 +36,15 @@ LEAST = 3
 class ComparisonView(Presenter):
     """Shows a comparison and never changes it."""
 
-    story: LaneStory
+    narrator: ComparisonNarrator
 
     def __init__(
-        self, side_by_side: SideBySide, story: LaneStory, place: CoursePlace | None
+        self, side_by_side: SideBySide, narrator: ComparisonNarrator, place: CoursePlace | None
     ) -> None:
         super().__init__(place)
         self.side_by_side = side_by_side
-        self.story = story
-        self.hues = story.hues
+        self.narrator = narrator
+        self.hues = narrator.hues
         self._pictured: bool | None = None  # None until the lecturer chooses
 
     def compose(self) -> ComposeResult:
@@ -81,7 +81,7 @@ class ComparisonView(Presenter):
         said = min(self._narrate(min(rest * 2 // 5, rest - needed)), rest - least)
         take(self.query_one(Narration), said)
         rest -= said
-        acting = (self.typing or self.story.left is not None) and not self.has_class("-small")
+        acting = (self.typing or self.narrator.left is not None) and not self.has_class("-small")
         listed = max(min(rest // 2, rest - needed), rest // 3) if acting else 0
         self._list_messages(listed)
         board, room = self.query_one("#board", Board), (columns, rest - listed)
@@ -93,10 +93,10 @@ class ComparisonView(Presenter):
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
         narration, script = self.query_one(Narration), self.side_by_side.comparison
-        if self.story.withheld:
-            narration.report(self.story.told(), self.app.size.width)
+        if self.narrator.withheld:
+            narration.report(self.narrator.told(), self.app.size.width)
             return narration.count()
-        told = self.asking(self.story.told())
+        told = self.asking(self.narrator.told())
         if not self.side_by_side.done and any(step.ask for step in script.step):
             told = self.title_page(script.title)
         return narration.tell(told, self.app.size, most, self._large and not self.typing)
@@ -135,9 +135,9 @@ class CompareLecture(ComparisonView):
     BORROWED = IN_COMPARISON
 
     def __init__(self, compare: Compare) -> None:
-        super().__init__(compare.side_by_side, compare.story, compare.place)
+        super().__init__(compare.side_by_side, compare.narrator, compare.place)
         self._compare = compare
-        self.story.lectured = True
+        self.narrator.lectured = True
 
     def compose(self) -> ComposeResult:
         yield from super().compose()
@@ -146,7 +146,7 @@ class CompareLecture(ComparisonView):
     def say(self) -> None:
         super().say()
         look = self.look._replace(pictures=self._pictured)
-        lead_lanes(self.place, self.side_by_side, self.story, look)
+        lead_lanes(self.place, self.side_by_side, self.narrator, look)
 
     def possible(self, start: str) -> Iterator[str]:
         return self._compare.possible(start)
@@ -178,7 +178,7 @@ class CompareLecture(ComparisonView):
         """Reveal the answer to an open question, or else take the next step."""
         if self.has_class("-blank"):
             self.action_blank()
-        elif self.story.reveal():
+        elif self.narrator.reveal():
             self.say()
             self._wait_again()
         elif self.ahead:
@@ -201,4 +201,4 @@ class CompareLecture(ComparisonView):
 
     @property
     def ahead(self) -> bool:
-        return self.story.open or self.side_by_side.done < self.side_by_side.total
+        return self.narrator.open or self.side_by_side.done < self.side_by_side.total

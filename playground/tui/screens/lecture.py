@@ -34,9 +34,9 @@ class Lecture(LectureView):
     BORROWED = IN_LECTURE
 
     def __init__(self, play: Play) -> None:
-        super().__init__(play.opened, play.story, play.since)
+        super().__init__(play.opened, play.narrator, play.since)
         self.play = play
-        self.story.lectured = True
+        self.narrator.lectured = True
 
     def compose(self) -> ComposeResult:
         yield from super().compose()
@@ -89,21 +89,21 @@ class Lecture(LectureView):
         panes = self.panes
         look = self.look._replace(alone=panes.alone, nodes=panes.with_nodes, selected=selected)
         if self.play.lecture is self:
-            lead_run(self.opened, self.story, self.since, look)
+            lead_run(self.opened, self.narrator, self.since, look)
 
     # ---- moving through the script
 
     def action_forward(self) -> None:
         """Reveal the answer or take the next step, as on the play screen."""
         self.selecting = False
-        opened, story = self.opened, self.story
-        free = self.running or not self.has_script or (story.passed and self.unnarrated)
+        opened, narrator = self.opened, self.narrator
+        free = self.running or not self.has_script or (narrator.passed and self.unnarrated)
         if self.has_class("-blank"):
             self.action_blank()
-        elif free or opened.scripted or story.open or story.found_more:
-            before = story.place, story.open
+        elif free or opened.scripted or narrator.open or narrator.found_more:
+            before = narrator.place, narrator.open
             self.play.script.action_next()
-            if self._auto and before == (story.place, story.open) and self.app.screen is self:
+            if self._auto and before == (narrator.place, narrator.open) and self.app.screen is self:
                 self.action_auto()  # the step has failed, and would fail again
         elif not self.go_on():
             self._stop()
@@ -118,7 +118,7 @@ class Lecture(LectureView):
         script = self.opened.playback
         if self.has_class("-blank"):
             self.action_blank()
-        elif self.story.walked:
+        elif self.narrator.walked:
             self.play.commands.act(c.UndoCommand())
         elif self.opened.back():
             self.play.sync(script.began if script is not None and script.total else None)
@@ -127,8 +127,10 @@ class Lecture(LectureView):
 
     @property
     def ahead(self) -> bool:
-        story = self.story
-        return not self.unnarrated and (self.opened.scripted or story.open or story.found_more)
+        narrator = self.narrator
+        return not self.unnarrated and (
+            self.opened.scripted or narrator.open or narrator.found_more
+        )
 
     def action_auto(self) -> None:
         """Advance at reading speed; without narration, run the protocol."""

@@ -9,8 +9,8 @@ from playground.text.styled_text import Line, line, visible
 from playground.tui.screens.lecture_layout import LectureLayout
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.judging import Judge
+from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.ground import Ground
@@ -28,15 +28,15 @@ from playground.views.view import NodeViews, happened, node_view, property_rows,
 class LectureView(Presenter):
     """Shows a session and never changes it."""
 
-    story: ScriptStory
+    narrator: ScriptNarrator
 
-    def __init__(self, opened: OpenSession, story: ScriptStory, since: int) -> None:
+    def __init__(self, opened: OpenSession, narrator: ScriptNarrator, since: int) -> None:
         """Initially, changes after step `since` are marked."""
         super().__init__(opened.place)
         self.opened = opened
         self.hues = opened.hues
         self.judge = Judge(self, opened, self.show_words)
-        self.story = story
+        self.narrator = narrator
         self.since = since
         self.panes = LectureLayout(self, opened.hues)
         self.selecting = False
@@ -69,11 +69,13 @@ class LectureView(Presenter):
     @property
     def unnarrated(self) -> bool:
         """Whether neither a script nor a search result describes the current state."""
-        return self.story.walked is None and (not self.has_script or bool(self.story.withheld))
+        return self.narrator.walked is None and (
+            not self.has_script or bool(self.narrator.withheld)
+        )
 
     @property
     def shows_queue(self) -> bool:
-        return self.selecting or self.typing or self.story.passed or self.unnarrated
+        return self.selecting or self.typing or self.narrator.passed or self.unnarrated
 
     def sync(self, since: int, until: int | None = None) -> None:
         """Show the current state, or that after step `until`, and mark changes after `since`."""
@@ -107,30 +109,30 @@ class LectureView(Presenter):
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
-        rest = self.head(self.opened.title, self.story.place or f"step {state.step}", noted)
+        rest = self.head(self.opened.title, self.narrator.place or f"step {state.step}", noted)
         rest -= self.query_one(PropertyBar).count()
         if self.has_class("-small"):
             self.panes.hide()
         elif self.unnarrated:
-            status = [*self._last_step(), *filter(None, [self.story.withheld])]
+            status = [*self._last_step(), *filter(None, [self.narrator.withheld])]
             self.panes.free(
                 rest, status, cluster_first=not self.has_script or bool(state.world.cuts)
             )
         else:
             self.panes.narrated(rest, self.told(), self._large, self.shows_queue)
         self.show_selection()
-        if (proof := self.story.proof) is not None:
+        if (proof := self.narrator.proof) is not None:
             self.query_one(SpaceTime).point(proof)
 
     def told(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""
         playback = self.opened.playback
-        if playback is None or self.story.walked is not None:
-            return NarrationText([each for each in self.story.lines() if each])
+        if playback is None or self.narrator.walked is not None:
+            return NarrationText([each for each in self.narrator.lines() if each])
         if not playback.done and any(step.ask for step in playback.scenario.step):
             return self.title_page(playback.scenario.title)
-        told = self.story.told()
-        return self.asking(told if told or self.story.question else self._last_step())
+        told = self.narrator.told()
+        return self.asking(told if told or self.narrator.question else self._last_step())
 
     def _last_step(self) -> list[Line]:
         """Return two lines: the last command, and the effects of its last step."""

@@ -20,11 +20,11 @@ if TYPE_CHECKING:
     from playground.catalog import scenario
     from playground.catalog.scenario import Scenario
     from playground.text import markdown
-    from playground.tui.session import story
+    from playground.tui.session import narrator
 else:
     markdown = later("playground.text.markdown")
     scenario = later("playground.catalog.scenario")
-    story = later("playground.tui.session.story")
+    narrator = later("playground.tui.session.narrator")
 
 RESUME = ":resume"
 
@@ -240,7 +240,7 @@ def _about_protocol(book: MenuEntry) -> list[Line]:
     head = [line((book.name, "strong")), line((roles, "dim")), (), prose(protocol.title)]
     titles = ", ".join(full_titles(protocol.properties).values())
     checked = [(), line(("Properties. ", "strong"), visible(titles))] if titles else []
-    return head + story.promise(protocol) + checked
+    return head + narrator.promise(protocol) + checked
 
 
 def _about_comparison(book: MenuEntry) -> list[Line]:
@@ -257,7 +257,7 @@ def _about_comparison(book: MenuEntry) -> list[Line]:
             line(("  ", ""), (visible(lane.name), "strong"), (f"  {lane.protocol}", "dim"))
         )
     lines.append(line(("script ", "dim"), f"{len(found.step)} steps"))
-    return lines + story.sources(found.seeds)
+    return lines + narrator.sources(found.seeds)
 
 
 def _about_course(book: MenuEntry) -> list[Line]:
@@ -292,7 +292,7 @@ def _about_scenario(book: MenuEntry, found: Scenario) -> list[Line]:
     if found.end:
         ends = " · ".join(f"{k} {_spelled(v)}" for k, v in list(found.end.items())[:6])
         lines += [(), line(("Expected result: ", "dim"), visible(ends))]
-    return lines + story.sources(found.seeds)
+    return lines + narrator.sources(found.seeds)
 
 
 def _spelled(expected: Any) -> str:

@@ -37,15 +37,15 @@ from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.screens.play_title import cluster_title, title_ends
 from playground.tui.screens.quiz import QuizScreen
 from playground.tui.session.judging import Judge
+from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory
-from playground.tui.session.tutorial import story_of
+from playground.tui.session.tutorial import narrator_for
 from playground.tui.widgets.bars import Buttons, KeyBar, PropertyBar, Tabs, Title, TwoEnds
 from playground.tui.widgets.cluster import ClusterPane
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.nodes import Nodes
 from playground.tui.widgets.picture import PicturePane
-from playground.tui.widgets.prose import Log, Prose, StoryPane
+from playground.tui.widgets.prose import Log, NarrationPane, Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.tui.widgets.tiles import Tiles
@@ -78,13 +78,13 @@ class Play(QuizScreen):
     CSS_PATH = "play.tcss"
     AUTO_FOCUS = "#queue"
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(PLAY)]
-    story: ScriptStory
+    narrator: ScriptNarrator
 
     def __init__(self, opened: OpenSession) -> None:
         super().__init__()
         self.opened = opened
         self.hues = opened.hues
-        self.story = story_of(opened)
+        self.narrator = narrator_for(opened)
         self.since = 0
         """The step since which changes are marked."""
         self.lecture: Lecture | None = None
@@ -101,7 +101,7 @@ class Play(QuizScreen):
             *(self.messages, self.faults, self.times, self.searching, self.auto),
             *(self.script, self.restart, ViewGestures(self)),
         )
-        self.panes = PlayLayout(self, self.story, opened)
+        self.panes = PlayLayout(self, self.narrator, opened)
         self._shown: State | None = None
         self._words: dict[str, Word] = {}
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
@@ -125,7 +125,7 @@ class Play(QuizScreen):
         yield Title()
         yield Tabs(pictured=bool(session.protocol.pictures))
         with Tiles():
-            yield StoryPane(self.story.heading)
+            yield NarrationPane(self.narrator.heading)
             yield ClusterPane(cluster_title())
             yield PicturePane(session)
             yield Nodes([node_view(pid, None, session.state) for pid in self._pids])
@@ -215,7 +215,7 @@ class Play(QuizScreen):
         self._shown = state
         self._show_effect()
         self._show_verdicts()
-        self._show_story()
+        self._show_narration()
         self._show_last(last, state.step - first)
         if until is None:
             self.judge_soon()
@@ -281,11 +281,11 @@ class Play(QuizScreen):
     def _show_verdicts(self) -> None:
         self.query_one(PropertyBar).tell(property_rows(self.opened.session, self._words))
 
-    def _show_story(self) -> None:
-        self._prose("story", self.story.heading, self.story.lines(), self.story.hint)
+    def _show_narration(self) -> None:
+        self._prose("story", self.narrator.heading, self.narrator.lines(), self.narrator.hint)
         self.panes.share()
-        if self.opened.place is not None or self.story.lectured:
-            leading.lead_run(self.opened, self.story, self.since)
+        if self.opened.place is not None or self.narrator.lectured:
+            leading.lead_run(self.opened, self.narrator, self.since)
 
     def _show_last(self, last: StepRecord | None, steps: int) -> None:
         bar = self.query_one("#last", TwoEnds)
@@ -324,7 +324,7 @@ class Play(QuizScreen):
 
     def show_valence(self, words: str) -> None:
         """Show the valence, unless it might give away the answer to an open question."""
-        self.query_one(PropertyBar).tell_valence("" if self.story.open else words)
+        self.query_one(PropertyBar).tell_valence("" if self.narrator.open else words)
 
     # ---- messages from widgets
 
@@ -372,7 +372,7 @@ class Play(QuizScreen):
             self.action_deliver()
 
     @on(Lines.Chosen, "#story")
-    def _story_clicked(self, event: Lines.Chosen) -> None:
+    def _narration_clicked(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_next()
 

@@ -22,8 +22,8 @@ from playground.tui.screens.play_plan import (
     compact_plan,
     full_plan,
 )
+from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory
 from playground.tui.widgets.bars import TABBED, PropertyBar, Tabs
 from playground.tui.widgets.lines import FRAME
 from playground.tui.widgets.nodes import Nodes
@@ -48,8 +48,8 @@ PICTURE_ROWS = range(8, 12)
 
 
 class PlayLayout:
-    def __init__(self, screen: Screen[None], story: ScriptStory, opened: OpenSession) -> None:
-        self._screen, self._story = screen, story
+    def __init__(self, screen: Screen[None], narrator: ScriptNarrator, opened: OpenSession) -> None:
+        self._screen, self._narrator = screen, narrator
         scripted = bool(
             opened.playback and (opened.playback.total or opened.playback.scenario.challenge)
         )
@@ -59,7 +59,7 @@ class PlayLayout:
         )
         self._needs = Needs(
             nodes,
-            cache(lambda columns: story.longest(columns - FRAME) + EDGES) if scripted else None,
+            cache(lambda columns: narrator.longest(columns - FRAME) + EDGES) if scripted else None,
             cache(lambda columns, most: screen.query_one(Nodes).height_in(columns, most)),
             min(max(nodes + 1 + EDGES, PICTURE_ROWS[0]), PICTURE_ROWS[-1]) if pictured else 0,
             _queue_columns(opened.session.nodes),
@@ -135,8 +135,8 @@ class PlayLayout:
         if "queue" in plan and bottom - plan["queue"].y < MIN_QUEUE_ROWS:
             plan = self._planned(area._replace(height=bottom))
         screen.query_one(Tabs).choose(self._tab, {TAB_OF.get(name, name) for name in plan})
-        if "story" in plan and self._story.answered:  # the answer is at the end
-            hidden = self._story_rows(plan["story"].width) - plan["story"].height
+        if "story" in plan and self._narrator.answered:  # the answer is at the end
+            hidden = self._narration_rows(plan["story"].width) - plan["story"].height
             screen.query_one("#story", Prose).jump(hidden)
         if plan == self._plan:
             return
@@ -157,15 +157,15 @@ class PlayLayout:
     def _planned(self, area: Region) -> Plan:
         if self.alone:
             return alone_plan(self.alone, area)
-        narrated = self._needs.story_rows or self._story.walked is not None
+        narrated = self._needs.narration_rows or self._narrator.walked is not None
         wishes = Wishes(
-            self._tab, self._story_rows if narrated else None, self._companion, self._log
+            self._tab, self._narration_rows if narrated else None, self._companion, self._log
         )
         return (compact_plan if self._compact else full_plan)(area, self._needs, wishes)
 
-    def _story_rows(self, columns: int) -> int:
+    def _narration_rows(self, columns: int) -> int:
         pane = self._screen.query_one("#story", Prose)
-        return pane.takes(self._story.needed(), columns - FRAME) + EDGES
+        return pane.takes(self._narrator.needed(), columns - FRAME) + EDGES
 
 
 def _queue_columns(nodes: Iterable[Role]) -> int:

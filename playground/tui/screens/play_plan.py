@@ -40,14 +40,14 @@ NODE_COLUMNS = 11
 class Needs(NamedTuple):
     """The space that a session needs throughout its run.
 
-    story_rows     the height of the longest narration at a given width; None in free play
-    node_rows      the height of the node panes, given a width and a limit
-    picture_rows   0 if the protocol has no picture
-    queue_columns  the minimum width of the queue beside the diagram
+    narration_rows  the height of the longest narration at a given width; None in free play
+    node_rows       the height of the node panes, given a width and a limit
+    picture_rows    0 if the protocol has no picture
+    queue_columns   the minimum width of the queue beside the diagram
     """
 
     nodes: int
-    story_rows: Callable[[int], int] | None
+    narration_rows: Callable[[int], int] | None
     node_rows: Callable[[int, int], int]
     picture_rows: int
     queue_columns: int
@@ -56,14 +56,14 @@ class Needs(NamedTuple):
 class Wishes(NamedTuple):
     """The layout inputs that can change during a session.
 
-    tab         the pane that the user has chosen
-    story_rows  the height of the current narration at a given width; None if there is none
-    companion   the pane beside the narration: "picture" or "cluster"
-    log         whether the log replaces the diagram
+    tab             the pane that the user has chosen
+    narration_rows  the height of the current narration at a given width; None if there is none
+    companion       the pane beside the narration: "picture" or "cluster"
+    log             whether the log replaces the diagram
     """
 
     tab: str
-    story_rows: Callable[[int], int] | None
+    narration_rows: Callable[[int], int] | None
     companion: str
     log: bool = False
 
@@ -78,17 +78,17 @@ def alone_plan(name: str, area: Region) -> Plan:
 def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     """Place the queue at the bottom and the chosen tab above it."""
     usual = area.height * 3 // 8
-    left = area.height - needs.story_rows(area.width) if needs.story_rows else usual
+    left = area.height - needs.narration_rows(area.width) if needs.narration_rows else usual
     upper, queue = area.split_horizontal(-max(min(usual, left), usual - 2, MIN_QUEUE_ROWS))
     name = {"queue": "effect", "diagram": "log" if wishes.log else "diagram"}.get(wishes.tab)
     name = name or wishes.tab
     plan = {"queue": queue, **alone_plan(name, upper)}
-    if name == "effect" or (name == "story" and wishes.story_rows):
-        story = wishes.story_rows if name == "story" else None
-        spare = upper.height - (story(area.width) if story else MIN_TOP_ROWS)
+    if name == "effect" or (name == "story" and wishes.narration_rows):
+        narration = wishes.narration_rows if name == "story" else None
+        spare = upper.height - (narration(area.width) if narration else MIN_TOP_ROWS)
         if spare >= min(needs.nodes, 3):
             rows = min(needs.nodes, spare)
-            if story:
+            if narration:
                 plan[name], plan["nodes"] = upper.split_horizontal(-rows)
             else:
                 plan["nodes"], plan[name] = upper.split_horizontal(rows)
@@ -98,14 +98,14 @@ def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
 def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     """Stack the narration or cluster view, the nodes, the queue and, if it fits, the diagram."""
     columns, rows = area.size
-    if needs.story_rows:
-        wanted = max(needs.story_rows(_story_columns(columns)), needs.picture_rows or 10)
+    if needs.narration_rows:
+        wanted = max(needs.narration_rows(_narration_columns(columns)), needs.picture_rows or 10)
     else:
         wanted = max(CLUSTER_ROWS, rows // 3)
     top = max(min(wanted, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
     nodes = needs.node_rows(columns, min(rows - top - QUEUE_ROWS, rows * 2 // 5))
     missing = top + nodes + QUEUE_ROWS + DIAGRAM_ROWS - rows
-    if 0 < missing <= 2 and needs.story_rows and top - missing >= needs.picture_rows:
+    if 0 < missing <= 2 and needs.narration_rows and top - missing >= needs.picture_rows:
         top -= missing  # keep the diagram; the rare long narration borrows from the nodes
     upper, lower = area.split_horizontal(top + nodes)
     plan = _lower(lower, needs, wishes)
@@ -117,7 +117,7 @@ def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     return plan | _upper(upper, top, needs, wishes)
 
 
-def _story_columns(columns: int) -> int:
+def _narration_columns(columns: int) -> int:
     return columns // 2
 
 
@@ -127,16 +127,16 @@ def _queue_columns(columns: int) -> int:
 
 def _upper(area: Region, top: int, needs: Needs, wishes: Wishes) -> Plan:
     plan: Plan = {}
-    if wishes.story_rows:
-        top = max(top, wishes.story_rows(_story_columns(area.width)))
+    if wishes.narration_rows:
+        top = max(top, wishes.narration_rows(_narration_columns(area.width)))
     elif wishes.tab == "story":  # the description of the protocol
         top = area.height
     if area.height - top >= min(needs.nodes, 3):
         area, plan["nodes"] = area.split_horizontal(top)
     elif wishes.tab == "nodes":
         return {"nodes": area}
-    if wishes.story_rows or wishes.tab == "story":
-        plan["story"], plan[wishes.companion] = area.split_vertical(_story_columns(area.width))
+    if wishes.narration_rows or wishes.tab == "story":
+        plan["story"], plan[wishes.companion] = area.split_vertical(_narration_columns(area.width))
         return plan
     columns = max(QUEUE_COLUMNS, area.width // 2, needs.nodes * NODE_COLUMNS)
     if columns > area.width:  # so many nodes are listed, not drawn
@@ -148,7 +148,7 @@ def _upper(area: Region, top: int, needs: Needs, wishes: Wishes) -> Plan:
 
 def _enlarged(name: str, area: Region, wishes: Wishes) -> Plan:
     """Give one pane the area, below the narration if both fit."""
-    rows = wishes.story_rows(area.width) if wishes.story_rows else 0
+    rows = wishes.narration_rows(area.width) if wishes.narration_rows else 0
     if not rows or area.height - rows < DIAGRAM_ROWS:
         return {name: area}
     return dict(zip(("story", name), area.split_horizontal(rows), strict=True))

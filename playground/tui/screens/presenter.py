@@ -49,7 +49,7 @@ class Presenter(Pacing, CommandScreen):
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(LECTURE)]
     BORROWED: ClassVar[Sequence[UserAction]] = ()
     """The actions of the play screen that work here."""
-    story: Questions
+    narrator: Questions
 
     def __init__(self, place: CoursePlace | None) -> None:
         """`place` is the lecture's position in a course, if it was opened from one."""
@@ -97,7 +97,7 @@ class Presenter(Pacing, CommandScreen):
 
     def asking(self, told: list[Line]) -> NarrationText:
         """Combine the narration with the current question and its votes."""
-        question = self.story.question
+        question = self.narrator.question
         if question is None:
             return NarrationText(told)
         words = ((text, tag or "strong") for text, tag in prose(question.question))
@@ -105,10 +105,10 @@ class Presenter(Pacing, CommandScreen):
 
     def _choices(self, choices: list[str]) -> list[Line]:
         lines: list[Line] = []
-        question, cast = self.story.question, self.story.votes
+        question, cast = self.narrator.question, self.narrator.votes
         most = max(cast.values(), default=0)
         for number, choice in enumerate(choices, start=1):
-            right = self.story.answered and question is not None and choice == question.answer
+            right = self.narrator.answered and question is not None and choice == question.answer
             mark = ("✓", "good") if right else (f"{number}", "key")
             votes = cast[number]
             tally = ((f"  {bar(votes, most)}", "now"), (f" {votes}", "now")) if votes else ()
@@ -171,21 +171,21 @@ class Presenter(Pacing, CommandScreen):
             self.app.call_later(self.app.run_action, "previous")
 
     def action_vote(self, number: int) -> None:
-        question = self.story.question
+        question = self.narrator.question
         if question is not None and number <= len(question.choices):
-            self.story.votes[number] += 1
+            self.narrator.votes[number] += 1
             self.say()
 
     def action_votes(self) -> None:
         """Open a form for entering all vote counts at once."""
-        question = self.story.question
+        question = self.narrator.question
         if question is None:
             self.tell("this step has no question")
             return
-        form = vote_form.form(question, self.story.votes)
+        form = vote_form.form(question, self.narrator.votes)
 
         def counted(_: str) -> None:
-            self.story.votes = vote_form.counted(screen.filled)
+            self.narrator.votes = vote_form.counted(screen.filled)
             self.say()
 
         screen = form_screen.FormScreen(lambda _: form, counted, {})
@@ -212,7 +212,9 @@ class Presenter(Pacing, CommandScreen):
             return
         narration = self.query_one(Narration)
         x, y = event.screen_x - narration.region.x, event.screen_y - narration.region.y
-        number = narration.choice_at(x, y) if event.widget is narration and self.story.open else 0
+        number = (
+            narration.choice_at(x, y) if event.widget is narration and self.narrator.open else 0
+        )
         if self.has_class("-blank"):
             self.action_blank()
         elif event.button == 3:

@@ -9,26 +9,26 @@ from textual.screen import Screen
 
 from playground.tui.keys.actions import REMAPPED
 from playground.tui.session.questions import Questions
-from playground.tui.widgets.prose import StoryPane
+from playground.tui.widgets.prose import NarrationPane
 
 
 class QuizScreen(Screen[None]):
     """While a question is open and visible, the numbers of its choices answer it."""
 
-    story: Questions
+    narrator: Questions
 
     @abstractmethod
     def show_answer(self) -> None:
         """Redraw after the question has been answered."""
 
     def on_key(self, event: events.Key) -> None:
-        if not event.key.isdecimal() or self.query_one(StoryPane).hidden:
+        if not event.key.isdecimal() or self.query_one(NarrationPane).hidden:
             return
         remapped = any(event.key in keys.split(",") for keys in REMAPPED.values())
-        if not remapped and self.story.pick(int(event.key)):
+        if not remapped and self.narrator.pick(int(event.key)):
             event.stop()
             self.show_answer()
 
-    def on_story_pane_picked(self, event: StoryPane.Picked) -> None:
-        if self.story.pick(event.number):
+    def on_narration_pane_picked(self, event: NarrationPane.Picked) -> None:
+        if self.narrator.pick(event.number):
             self.show_answer()

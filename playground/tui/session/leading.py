@@ -8,7 +8,7 @@ from pathlib import Path
 from playground.catalog.course import CoursePlace
 from playground.lecture.place import LecturePlace, Look, tell
 from playground.side_by_side.compare import SideBySide
-from playground.tui.session.lane_story import LaneStory
+from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions
 
@@ -19,10 +19,10 @@ def lead_page(part: CoursePlace) -> None:
     tell(_place(part, None))
 
 
-def lead_run(opened: OpenSession, story: Questions, since: int, look: Look = USUAL) -> None:
+def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = USUAL) -> None:
     """Publish a single run.  Followers replay its journal, so it may leave the script at will."""
     script = opened.playback
-    place = _asking(_place(opened.place, script.file.path if script else None), story)
+    place = _asking(_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:
         done, left = script.done, script.left
         if left is not None:
@@ -36,11 +36,11 @@ def lead_run(opened: OpenSession, story: Questions, since: int, look: Look = USU
 
 
 def lead_lanes(
-    part: CoursePlace | None, lanes: SideBySide, story: LaneStory, look: Look = USUAL
+    part: CoursePlace | None, lanes: SideBySide, narrator: ComparisonNarrator, look: Look = USUAL
 ) -> None:
-    done = lanes.done if story.left is None else story.left
+    done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
-    tell(_asking(_place(part, lanes.path), story)._replace(step=done, detour=detour, look=look))
+    tell(_asking(_place(part, lanes.path), narrator)._replace(step=done, detour=detour, look=look))
 
 
 def _place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
@@ -48,5 +48,5 @@ def _place(part: CoursePlace | None, script: Path | None) -> LecturePlace:
     return place._replace(course=str(part.file.path.resolve()), part=part.number) if part else place
 
 
-def _asking(place: LecturePlace, story: Questions) -> LecturePlace:
-    return place._replace(told=story.answered, votes=tuple(sorted(story.votes.items())))
+def _asking(place: LecturePlace, narrator: Questions) -> LecturePlace:
+    return place._replace(told=narrator.answered, votes=tuple(sorted(narrator.votes.items())))

@@ -11,8 +11,8 @@ from playground.session.schedule import why_not
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, prose, visible, wrap
 from playground.tui.keys.actions import key_of
+from playground.tui.session.narrator import ScriptNarrator, bright
 from playground.tui.session.open_session import OpenSession
-from playground.tui.session.story import ScriptStory, bright
 
 INSTRUCTIONS = {
     "deliver": "deliver the highlighted message",
@@ -24,14 +24,14 @@ INSTRUCTIONS = {
 }
 
 
-def story_of(opened: OpenSession) -> ScriptStory:
+def narrator_for(opened: OpenSession) -> ScriptNarrator:
     """Return the narrator for a session: a tutorial's, if its scenario has exercises."""
     if opened.playback is not None and opened.playback.scenario.exercise:
-        return TutorialStory(opened, opened.playback)
-    return ScriptStory(opened)
+        return TutorialNarrator(opened, opened.playback)
+    return ScriptNarrator(opened)
 
 
-class TutorialStory(ScriptStory):
+class TutorialNarrator(ScriptNarrator):
     """Narrates the script as usual, and then sets the exercises."""
 
     def __init__(self, opened: OpenSession, playback: Playback) -> None:

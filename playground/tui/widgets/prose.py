@@ -67,7 +67,7 @@ def _hanging(paragraph: Line) -> int:
     return own + HANGING if own else 0
 
 
-class StoryPane(Prose):
+class NarrationPane(Prose):
     """The narration, with room around it instead of a frame.  A click on a term explains it."""
 
     RULED: ClassVar[bool] = False

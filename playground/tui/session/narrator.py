@@ -47,7 +47,7 @@ SHORT = 45
 """The total width up to which choices share a line; every narration pane is wider."""
 
 
-class ScriptStory(Questions):
+class ScriptNarrator(Questions):
     """Narrates the script of an open session."""
 
     def __init__(self, opened: OpenSession) -> None:
@@ -304,41 +304,41 @@ def recap(script: Scenario | Comparison, done: int) -> list[Line]:
     return [line(("So far: ", "now"), *first), *rest]
 
 
-def asked(story: Questions) -> list[Line]:
+def asked(narrator: Questions) -> list[Line]:
     """Return the current step's question and its choices."""
-    question = story.question
+    question = narrator.question
     if question is None:
         return []
-    choices = [_choice(story, question, n + 1) for n in range(len(question.choices))]
+    choices = [_choice(narrator, question, n + 1) for n in range(len(question.choices))]
     beside = line(*chain.from_iterable(choices))
     together = [beside] if length(beside) <= SHORT else choices
     asking = line(("? ", "now"), *bright(prose(question.question)))
-    return [_feedback(story, question), asking, *together]
+    return [_feedback(narrator, question), asking, *together]
 
 
-def _choice(story: Questions, question: Question, number: int) -> Line:
+def _choice(narrator: Questions, question: Question, number: int) -> Line:
     choice = question.choices[number - 1]
-    if not story.answered:
+    if not narrator.answered:
         return line("  ", (str(number), "key"), " ", visible(choice))
     if choice == question.answer:
         return line((f"  ✓ {visible(choice)}", "good"))
-    if number == story.picked:
+    if number == narrator.picked:
         return line((f"  ✗ {visible(choice)}", "bad"))
     return line(("  · ", "dim"), visible(choice))
 
 
-def _feedback(story: Questions, question: Question) -> Line:
+def _feedback(narrator: Questions, question: Question) -> Line:
     """Return the feedback on the user's answer. It replaces a blank line, so that nothing moves."""
-    if story.picked is None:
+    if narrator.picked is None:
         return ()
-    if question.choices[story.picked - 1] == question.answer:
+    if question.choices[narrator.picked - 1] == question.answer:
         return line(("Correct.", "good"))
     return line(("Incorrect: ✓ marks the answer.", "bad"))
 
 
-def how_to_answer(story: Questions, reveal_key: str) -> str:
+def how_to_answer(narrator: Questions, reveal_key: str) -> str:
     """Return the keys for the open question."""
-    choices = min(len(story.question.choices), 9) if story.question else 0
+    choices = min(len(narrator.question.choices), 9) if narrator.question else 0
     return f"pick 1-{choices} · {reveal_key} shows the answer"
 
 

@@ -14,7 +14,7 @@ from playground.tui.session.questions import Questions
 from playground.views.hues import Hues
 
 
-class LaneStory(Questions):
+class ComparisonNarrator(Questions):
     def __init__(self, side_by_side: SideBySide) -> None:
         super().__init__()
         self._lanes = side_by_side
