@@ -23,7 +23,7 @@ from playground.tui.dialogs.pages import SIGNS
 from playground.tui.keys.actions import COMPARE, COURSE, GROUPS, LECTURE, MENU, PLAY, UserAction
 from playground.tui.keys.borrowed import IN_LECTURE
 from playground.tui.keys.keynames import printed
-from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, books
+from playground.tui.screens.menu_entries import START, YOURS, MenuEntry, all_entries
 
 HERE = Path(__file__).parents[1]
 
@@ -79,8 +79,10 @@ background = "#14171c"  # there are also surface, panel and foreground
 def catalog() -> str:
     """Return the text of docs/catalog.md."""
     mixed = (START, YOURS)  # repeated entries, and files in the working directory
-    found = [book for book in books() if book.kind != "continue" and book.family not in mixed]
-    lessons = [book for book in found if book.family != scenarios.CHALLENGES]
+    found = [
+        entry for entry in all_entries() if entry.kind != "continue" and entry.family not in mixed
+    ]
+    lessons = [entry for entry in found if entry.family != scenarios.CHALLENGES]
     parts = [
         CATALOG,
         "## Protocols\n",
@@ -138,15 +140,15 @@ PAGES = {"catalog.md": catalog, "reference.md": reference}
 
 def _protocols(found: Sequence[MenuEntry]) -> Iterator[str]:
     yield "`playground explain NAME` shows the page of a protocol.\n"
-    protocols = [book for book in found if book.kind == "protocol"]
-    lessons = [book.protocol for book in found if book.kind == "scenario"]
+    protocols = [entry for entry in found if entry.kind == "protocol"]
+    lessons = [entry.protocol for entry in found if entry.kind == "scenario"]
     rows = ((f"`{p.name}`", p.about, str(lessons.count(p.name))) for p in protocols)
     yield _table(("Protocol", "What it is", "Scenarios"), rows)
 
 
 def _scenarios(found: Sequence[MenuEntry]) -> Iterator[str]:
     yield "`playground play NAME` prints a scenario as text.\n"
-    for protocol in dict.fromkeys(book.protocol for book in found):
+    for protocol in dict.fromkeys(entry.protocol for entry in found):
         own = [b for b in found if b.kind == "scenario" and b.protocol == protocol]
         if own:
             yield f"### {protocol}\n"
@@ -156,21 +158,21 @@ def _scenarios(found: Sequence[MenuEntry]) -> Iterator[str]:
 
 def _comparisons(found: Sequence[MenuEntry]) -> Iterator[str]:
     yield "One script on several protocols. `playground compare NAME` prints it as text.\n"
-    own = [book for book in found if book.kind == "comparison"]
+    own = [entry for entry in found if entry.kind == "comparison"]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.about) for b in own)
     yield _table(("Script", "Title", "Lesson"), rows)
 
 
 def _challenges(found: Sequence[MenuEntry]) -> Iterator[str]:
     yield "`playground NAME` opens one, and `playground grade FILE` checks a solution.\n"
-    own = [book for book in found if book.family == scenarios.CHALLENGES]
+    own = [entry for entry in found if entry.family == scenarios.CHALLENGES]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.protocol, b.about) for b in own)
     yield _table(("Challenge", "Title", "Protocol", "Lesson"), rows)
 
 
 def _courses(found: Sequence[MenuEntry]) -> Iterator[str]:
     yield "`playground course NAME` opens one on the screen, or prints it without a terminal.\n"
-    own = [book for book in found if book.kind == "course"]
+    own = [entry for entry in found if entry.kind == "course"]
     rows = ((f"`{b.name.split('/')[1]}`", b.title, b.more, b.about) for b in own)
     yield _table(("Course", "Title", "Time", "Lesson"), rows)
 

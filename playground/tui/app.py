@@ -130,17 +130,17 @@ class Playground(BaseApp):
         return compare.Compare(self._lanes) if self._lanes is not None else menu.Menu()
 
     def on_menu_opened(self, event: menu.Menu.Opened) -> None:
-        name = event.book.name
+        name = event.entry.name
         until = 1 if name in menu_entries.FIRST else None
         try:
-            if event.book.kind == "comparison":
+            if event.entry.kind == "comparison":
                 self._put(compare.Compare(side_by_side(name, until)))
-            elif event.book.kind == "course":
+            elif event.entry.kind == "course":
                 file = course_file.load(courses.find(name))
                 self._put(course.Contents(course_file.CoursePlace(file)))
             elif name == menu_entries.RESUME:
                 self._resume(last_left())
-            elif event.book.kind == "continue":
+            elif event.entry.kind == "continue":
                 self._resume(journal.resuming(Path(name)))
             else:
                 self._begin(open_session.OpenSession.open(name, until))

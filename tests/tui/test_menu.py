@@ -11,8 +11,8 @@ from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.journal.last_session import folder
 from playground.tui.app import Playground
 from playground.tui.screens import menu_entries
-from playground.tui.screens.menu import Shelf
-from playground.tui.screens.menu_entries import FIRST, START, books
+from playground.tui.screens.menu import EntryList
+from playground.tui.screens.menu_entries import FIRST, START, all_entries
 from playground.tui.screens.menu_preview import glimpse
 from tests.tui.driver import on_screen, playing, starting
 
@@ -34,10 +34,10 @@ async def test_typing_filters_and_enter_opens() -> None:
 async def test_who_opens_it_for_the_first_time_finds_where_to_start() -> None:
     async with starting(Playground()) as d:
         assert "▸   Tutorial" in d.text()
-        starts = [book.name for book in books() if book.family == START]
+        starts = [entry.name for entry in all_entries() if entry.family == START]
         assert starts == list(FIRST)
         await d.type("dueling")
-        assert START not in d.app.screen.query_one(Shelf)._rows  # nothing is found twice
+        assert START not in d.app.screen.query_one(EntryList)._rows  # nothing is found twice
 
 
 @on_screen
@@ -104,8 +104,8 @@ def test_of_other_files_in_this_folder_the_menu_says_nothing(home: Path) -> None
     for promise in ("First.", "Second."):  # as it is now, not as it was when it was last looked at
         about = f'title = "Mine"\nprotocol = "consensus/paxos"\n[[step]]\nsay = "{promise}"\n'
         lesson.write_text(about)
-        [book] = [book for book in books() if book.family == menu_entries.YOURS]
-        assert book.title == "Mine" and promise in str(menu_entries.preview(book))
+        [entry] = [entry for entry in all_entries() if entry.family == menu_entries.YOURS]
+        assert entry.title == "Mine" and promise in str(menu_entries.preview(entry))
 
 
 @on_screen
@@ -158,16 +158,16 @@ async def test_leaving_a_session_highlights_what_was_played() -> None:
         await d.press("m")
         await d.pilot.pause()
         assert d.where == "Menu"
-        book = d.app.screen.query_one("#shelf").book  # type: ignore[attr-defined]
-        assert book.name == "consensus/px_happy"
+        entry = d.app.screen.query_one("#entries").entry  # type: ignore[attr-defined]
+        assert entry.name == "consensus/px_happy"
 
 
 def test_everything_that_can_be_played_is_on_the_shelf() -> None:
-    names = {book.name for book in books()}
+    names = {entry.name for entry in all_entries()}
     compared = {f"compare/{name}" for name in comparisons.names()}
     lessons = {*scenarios.names(), *scenarios.challenges(), *courses.titles()}
     assert names == {*protocol_index.names(), *lessons, *compared}
-    assert all(book.title for book in books())
+    assert all(entry.title for entry in all_entries())
 
 
 @on_screen

@@ -10,18 +10,18 @@ import pytest
 from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.text.styled_text import plain
 from playground.text.terms import TERMS
-from playground.tui.screens.menu_entries import START, MenuEntry, books, preview
+from playground.tui.screens.menu_entries import START, MenuEntry, all_entries, preview
 from playground.tui.screens.menu_preview import MESSAGES, NODES, glimpse
 from playground.tui.screens.menu_search import search
 
 
 @pytest.fixture(scope="module")
 def offered() -> list[MenuEntry]:
-    return [book for book in books() if book.kind != "continue"]
+    return [entry for entry in all_entries() if entry.kind != "continue"]
 
 
 def test_the_menu_offers_everything_once_in_its_family(offered: list[MenuEntry]) -> None:
-    found = sorted(book.name for book in offered if book.family != START)
+    found = sorted(entry.name for entry in offered if entry.family != START)
     compared = [f"compare/{name}" for name in comparisons.names()]
     assert found == sorted(
         [
@@ -36,10 +36,10 @@ def test_the_menu_offers_everything_once_in_its_family(offered: list[MenuEntry])
 
 def test_a_scenario_stands_below_the_protocol_that_it_plays(offered: list[MenuEntry]) -> None:
     above = ""
-    for book in offered:
-        above = book.name if book.kind == "protocol" else above
-        if book.protocol.split("/")[0] == book.family:
-            assert book.protocol == above
+    for entry in offered:
+        above = entry.name if entry.kind == "protocol" else above
+        if entry.protocol.split("/")[0] == entry.family:
+            assert entry.protocol == above
 
 
 def test_what_the_menu_proposes_to_type_finds_something(offered: list[MenuEntry]) -> None:
@@ -52,10 +52,10 @@ def test_what_the_menu_proposes_to_type_finds_something(offered: list[MenuEntry]
 
 @pytest.mark.parametrize("every", [10, pytest.param(1, marks=pytest.mark.slow)])
 def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], every: int) -> None:
-    for book in [b for b in offered if b.kind == "scenario"][::every]:
-        seen = [plain(line) for line in glimpse(book.name)]
-        assert seen[:1] == ["The first screen:"] and len(seen) > 2, book.name
-        assert len(seen) <= NODES + MESSAGES + 4, book.name
+    for entry in [b for b in offered if b.kind == "scenario"][::every]:
+        seen = [plain(line) for line in glimpse(entry.name)]
+        assert seen[:1] == ["The first screen:"] and len(seen) > 2, entry.name
+        assert len(seen) <= NODES + MESSAGES + 4, entry.name
 
 
 def test_a_scenario_that_cannot_be_opened_has_none() -> None:
@@ -65,10 +65,10 @@ def test_a_scenario_that_cannot_be_opened_has_none() -> None:
 def test_a_protocol_is_told_in_paragraphs_that_the_width_may_break(
     offered: list[MenuEntry],
 ) -> None:
-    for book in (b for b in offered if b.kind == "protocol"):
-        told = [plain(line) for line in preview(book)]
-        assert any(line.startswith("Promise. ") for line in told), book.name
-        assert not any(re.search(r"\w\s{3,}", line) for line in told), book.name
+    for entry in (b for b in offered if b.kind == "protocol"):
+        told = [plain(line) for line in preview(entry)]
+        assert any(line.startswith("Promise. ") for line in told), entry.name
+        assert not any(re.search(r"\w\s{3,}", line) for line in told), entry.name
 
 
 def test_a_family_is_read_in_the_order_of_its_lessons(offered: list[MenuEntry]) -> None:
@@ -87,6 +87,6 @@ def test_each_term_has_a_scenario_that_shows_it() -> None:
 def test_a_protocols_preview_lists_its_properties_by_label_and_name(
     offered: list[MenuEntry],
 ) -> None:
-    [paxos] = (book for book in offered if book.name == "consensus/paxos")
+    [paxos] = (entry for entry in offered if entry.name == "consensus/paxos")
     listed = plain(preview(paxos)[-1])
     assert listed.startswith("Properties. ") and "Termination (decided)" in listed

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from playground.tui.screens.menu_entries import MenuEntry, books
+from playground.tui.screens.menu_entries import MenuEntry, all_entries
 from playground.tui.screens.menu_search import search
 
 
 @pytest.fixture(scope="module")
 def entries() -> list[MenuEntry]:
-    return books()
+    return all_entries()
 
 
 def found(entries: list[MenuEntry], query: str) -> list[str]:

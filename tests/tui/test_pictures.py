@@ -124,8 +124,8 @@ IN_THE_MENU = {
 @pytest.fixture(autouse=True)
 def the_same_menu(monkeypatch: pytest.MonkeyPatch) -> None:
     """Whatever else has come to the catalog."""
-    known = menu.books
-    monkeypatch.setattr(menu, "books", lambda: [b for b in known() if b.name in IN_THE_MENU])
+    known = menu.all_entries
+    monkeypatch.setattr(menu, "all_entries", lambda: [b for b in known() if b.name in IN_THE_MENU])
 
 
 _answers: dict[bytes, SearchUpdate] = {}

@@ -21,9 +21,9 @@ LONG = "seed 7 random 100000"
 @pytest.fixture
 def left(short_parts: None) -> Path:
     """The journal of a session that takes long; written, as a short way to it."""
-    book = Journal.begin(Session(load("detectors/heartbeat")), None, past=["step", LONG, "step"])
-    book.close()
-    return book.path
+    log = Journal.begin(Session(load("detectors/heartbeat")), None, past=["step", LONG, "step"])
+    log.close()
+    return log.path
 
 
 async def begun(d: Driver) -> None:
@@ -76,9 +76,9 @@ def test_who_leaves_without_having_done_anything_can_continue_all_of_it(left: Pa
 @on_screen
 async def test_the_journal_of_a_short_session_is_resumed_without_a_word() -> None:
     one = Session(load("detectors/heartbeat"))
-    book = Journal.begin(one, None)
+    log = Journal.begin(one, None)
     one.say("seed 7 random 600")
-    book.close()
+    log.close()
     async with starting(Playground()) as d:
         await d.press("enter")
         await d.until(lambda: d.where == "Play")
@@ -87,20 +87,20 @@ async def test_the_journal_of_a_short_session_is_resumed_without_a_word() -> Non
         assert d.step == 0
         d.play.commands.act("redo 600")
         await d.press("s")
-    assert steps(book.path) == 601
+    assert steps(log.path) == 601
 
 
 @pytest.mark.usefixtures("short_parts")
 def test_resumed_to_the_end_it_is_where_it_was() -> None:
     one = Session(load("detectors/heartbeat"))
-    book = Journal.begin(one, None)
+    log = Journal.begin(one, None)
     for line in ("seed 7 random 1500", "undo 300", "step", "run fifo 700"):
         one.say(line)
-    book.close()
+    log.close()
 
     @on_screen
     async def resume() -> None:
-        async with starting(Playground(resuming=resuming(book.path))) as d:
+        async with starting(Playground(resuming=resuming(log.path))) as d:
             await d.until(lambda: d.where == "Play")
             assert d.session.state == one.state
             assert len(d.session.history.branches) == 2
@@ -108,4 +108,4 @@ def test_resumed_to_the_end_it_is_where_it_was() -> None:
             await d.press("s")
 
     resume()
-    assert last_left() == LastSession(book.path, one.protocol.title, 5)
+    assert last_left() == LastSession(log.path, one.protocol.title, 5)

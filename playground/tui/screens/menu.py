@@ -19,7 +19,7 @@ from playground.text.styled_text import Line, clip_line, line, pad, visible
 from playground.text.terms import TERMS, explained, term_of
 from playground.tui.keys.actions import MENU, bindings
 from playground.tui.lazy import later
-from playground.tui.screens.menu_entries import YOURS, MenuEntry, books, preview
+from playground.tui.screens.menu_entries import YOURS, MenuEntry, all_entries, preview
 from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.prose import Prose
@@ -66,25 +66,25 @@ class Families(CursorLines, can_focus=False):
         )
 
 
-class Shelf(CursorLines, can_focus=False):
+class EntryList(CursorLines, can_focus=False):
     """The matching entries, under the names of their families."""
 
     def __init__(self) -> None:
-        super().__init__(id="shelf", title="choose")
+        super().__init__(id="entries", title="choose")
         self._rows: list[MenuEntry | str] = []
         self._words = ""
 
     def put(self, found: list[MenuEntry], words: str = "") -> None:
         """Show these entries. The highlight stays on its entry unless `words` have changed."""
-        here = self.book if words == self._words else None
+        here = self.entry if words == self._words else None
         self._words = words
         self._rows = []
         family = ""
-        for book in found:
-            if book.family != family:
-                family = book.family
+        for entry in found:
+            if entry.family != family:
+                family = entry.family
                 self._rows.append(family)
-            self._rows.append(book)
+            self._rows.append(entry)
         places = [i for i, row in enumerate(self._rows) if isinstance(row, MenuEntry)]
         if here in self._rows:
             self.cursor = self._rows.index(here)
@@ -94,7 +94,7 @@ class Shelf(CursorLines, can_focus=False):
         self.reveal(self.cursor)
 
     @property
-    def book(self) -> MenuEntry | None:
+    def entry(self) -> MenuEntry | None:
         row = self._rows[self.cursor] if self.cursor < len(self._rows) else None
         return row if isinstance(row, MenuEntry) else None
 
@@ -135,9 +135,9 @@ class Menu(Screen[None]):
     class Opened(Message):
         """An entry was chosen."""
 
-        def __init__(self, book: MenuEntry) -> None:
+        def __init__(self, entry: MenuEntry) -> None:
             super().__init__()
-            self.book = book
+            self.entry = entry
 
     class SetUp(Message):
         """A session was started from the set-up form."""
@@ -152,11 +152,11 @@ class Menu(Screen[None]):
     def __init__(self, chosen: str = "") -> None:
         """`chosen` is the name of the entry to highlight initially."""
         super().__init__()
-        self._books = books()
+        self._entries = all_entries()
         self._chosen = chosen
         self._looking = False
         self._resting: Timer | None = None
-        self._families = [ALL, *dict.fromkeys(b.family for b in self._books if b.family)]
+        self._families = [ALL, *dict.fromkeys(b.family for b in self._entries if b.family)]
 
     def compose(self) -> ComposeResult:
         yield TwoEnds(id="title")
@@ -165,7 +165,7 @@ class Menu(Screen[None]):
         )
         with Container(id="library"):
             yield Families(self._families)
-            yield Shelf()
+            yield EntryList()
             yield Prose(id="preview", title="about")
         yield KeyBar(MENU)
         yield Prose(id="too-small")
@@ -173,15 +173,15 @@ class Menu(Screen[None]):
     def on_mount(self) -> None:
         self.query_one("#title", TwoEnds).tell(
             line((" Protocol Playground", "strong"), (" · take a protocol apart", "dim")),
-            line((f"{len({b.name for b in self._books})} entries ", "dim")),
+            line((f"{len({b.name for b in self._entries})} entries ", "dim")),
         )
         self.query_one("#preview", Prose).can_focus = False
         self.query_one(Input).focus()
         self._filter()
-        shelf = self.query_one(Shelf)
-        for index, row in enumerate(shelf._rows):
+        entry_list = self.query_one(EntryList)
+        for index, row in enumerate(entry_list._rows):
             if isinstance(row, MenuEntry) and row.name == self._chosen:
-                shelf.cursor = index
+                entry_list.cursor = index
                 break
         self.set_timer(SOON, self._begin_to_look)
 
@@ -197,51 +197,51 @@ class Menu(Screen[None]):
     def _filter(self) -> None:
         words = self.query_one(Input).value.removeprefix("/")  # a habit from other screens
         family = self.query_one(Families).family
-        found = menu_search.search(self._books, words) if words else self._books
+        found = menu_search.search(self._entries, words) if words else self._entries
         shown = [b for b in found if family in (ALL, b.family or ALL)]
         term = TERMS.get(term_of(words))
         if term is not None and family == ALL:
-            example = [b for b in self._books if b.name == term.scenario][-1:]
+            example = [b for b in self._entries if b.name == term.scenario][-1:]
             shown = [*example, *(b for b in shown if b not in example)]
-        self.query_one(Shelf).put(shown, words)
+        self.query_one(EntryList).put(shown, words)
         self._look()
 
     @on(Lines.Moved, "#families")
     def _family(self) -> None:
         self._filter()
 
-    @on(Lines.Moved, "#shelf")
+    @on(Lines.Moved, "#entries")
     def _look(self) -> None:
-        shelf = self.query_one(Shelf)
-        count = len({row.name for row in shelf._rows if isinstance(row, MenuEntry)})
-        shelf.entitle("choose", str(count))
+        entry_list = self.query_one(EntryList)
+        count = len({row.name for row in entry_list._rows if isinstance(row, MenuEntry)})
+        entry_list.entitle("choose", str(count))
         if not self._looking:
             return
-        book = shelf.book
+        entry = entry_list.entry
         nothing = (line(("No matches; esc clears the filter.", "dim")),)
-        self.query_one("#preview", Prose).say(self._about(book) if book else nothing)
+        self.query_one("#preview", Prose).say(self._about(entry) if entry else nothing)
         if self._resting is not None:
             self._resting.stop()
-        if book is not None and book.kind == "scenario" and book.family != YOURS:
+        if entry is not None and entry.kind == "scenario" and entry.family != YOURS:
             # Previewing a file from an untrusted folder must not run its protocol.
-            self._resting = self.set_timer(REST, partial(self._glimpse, book))
+            self._resting = self.set_timer(REST, partial(self._glimpse, entry))
 
-    def _about(self, book: MenuEntry) -> tuple[Line, ...]:
+    def _about(self, entry: MenuEntry) -> tuple[Line, ...]:
         """Return an entry's preview, preceded by the definition of the typed term, if any."""
         term = term_of(self.query_one(Input).value.removeprefix("/"))
-        return (explained(term), (), *preview(book)) if term else preview(book)
+        return (explained(term), (), *preview(entry)) if term else preview(entry)
 
-    def _glimpse(self, book: MenuEntry) -> None:
+    def _glimpse(self, entry: MenuEntry) -> None:
         """Add the scenario's first screen below its description."""
-        seen = menu_preview.glimpse(book.name)
-        if seen and self.query_one(Shelf).book == book:
-            self.query_one("#preview", Prose).say((*self._about(book), (), *seen), top=False)
+        seen = menu_preview.glimpse(entry.name)
+        if seen and self.query_one(EntryList).entry == entry:
+            self.query_one("#preview", Prose).say((*self._about(entry), (), *seen), top=False)
 
     def _begin_to_look(self) -> None:
         self._looking = True
         self._look()
 
-    @on(Lines.Chosen, "#shelf")
+    @on(Lines.Chosen, "#entries")
     def _clicked(self, event: Lines.Chosen) -> None:
         if event.chain == 2:
             self.action_open()
@@ -251,12 +251,12 @@ class Menu(Screen[None]):
         await self.run_action(event.action)
 
     def action_open(self) -> None:
-        if book := self.query_one(Shelf).book:
-            self.post_message(self.Opened(book))
+        if entry := self.query_one(EntryList).entry:
+            self.post_message(self.Opened(entry))
 
     def action_setup(self) -> None:
-        book = self.query_one(Shelf).book
-        if book is None or not book.protocol:
+        entry = self.query_one(EntryList).entry
+        if entry is None or not entry.protocol:
             self.notify("highlight a protocol or a scenario to set it up", markup=False)
             return
 
@@ -264,7 +264,7 @@ class Menu(Screen[None]):
             self.post_message(self.SetUp(open_session.OpenSession.set_up(protocol, command)))
 
         try:
-            protocol, setup = menu_preview.setup_of(book)
+            protocol, setup = menu_preview.setup_of(entry)
             form = setup_screen.setup_screen(
                 protocol, setup, start, "Starts a run without a script."
             )
@@ -274,7 +274,7 @@ class Menu(Screen[None]):
             self.app.push_screen(form)
 
     def action_move(self, by: int) -> None:
-        self.query_one(Shelf).move(by)
+        self.query_one(EntryList).move(by)
 
     def action_family(self, by: int) -> None:
         families = self.query_one(Families)

@@ -83,7 +83,7 @@ class MenuEntry(Record):
     more: str = ""
 
 
-def books() -> list[MenuEntry]:
+def all_entries() -> list[MenuEntry]:
     """Return all entries: the run to continue, local scenarios, first lessons, each family's
     protocols with their scenarios, and earlier runs.
     """
@@ -158,7 +158,7 @@ def _yours() -> list[MenuEntry]:
         return [_file(name, family) for name, family in offered.items()]
     files = [path for path in sorted(Path().glob("*.*")) if path.suffix.lower() == ".toml"]
     found = [_scenario(path.name, path, YOURS) for path in files[:MOST] if path.is_file()]
-    return [book for book in found if book.protocol]
+    return [entry for entry in found if entry.protocol]
 
 
 def _file(name: str, family: str) -> MenuEntry:
@@ -208,49 +208,49 @@ def _key(source: str, key: str) -> str:
 
 
 @cache
-def preview(book: MenuEntry) -> tuple[Line, ...]:
+def preview(entry: MenuEntry) -> tuple[Line, ...]:
     """Return the description shown beside the list."""
-    if book.kind == "continue":
+    if entry.kind == "continue":
         return (
-            line((visible(book.title), "strong")),
+            line((visible(entry.title), "strong")),
             (),
-            line(f"This run has {book.about}. Continue where it stopped."),
+            line(f"This run has {entry.about}. Continue where it stopped."),
         )
-    if book.kind == "protocol":
-        return tuple(_about_protocol(book))
-    if book.kind == "comparison":
-        return tuple(_about_comparison(book))
-    if book.kind == "course":
-        return tuple(_about_course(book))
+    if entry.kind == "protocol":
+        return tuple(_about_protocol(entry))
+    if entry.kind == "comparison":
+        return tuple(_about_comparison(entry))
+    if entry.kind == "course":
+        return tuple(_about_course(entry))
     try:
-        return tuple(_about_scenario(book, scenario.load(scenarios.find(book.name)).scenario))
+        return tuple(_about_scenario(entry, scenario.load(scenarios.find(entry.name)).scenario))
     except BadInput as error:
         return (line(("✗ ", "bad"), visible(str(error))),)
 
 
-def _about_protocol(book: MenuEntry) -> list[Line]:
+def _about_protocol(entry: MenuEntry) -> list[Line]:
     from playground.catalog.catalog import load
     from playground.views.properties import full_titles
 
     try:
-        protocol = load(book.name)
+        protocol = load(entry.name)
     except BadInput as error:
         return [line(("✗ ", "bad"), visible(str(error)))]
     roles = ", ".join(role.__name__ for role in protocol.roles)
-    head = [line((book.name, "strong")), line((roles, "dim")), (), prose(protocol.title)]
+    head = [line((entry.name, "strong")), line((roles, "dim")), (), prose(protocol.title)]
     titles = ", ".join(full_titles(protocol.properties).values())
     checked = [(), line(("Properties. ", "strong"), visible(titles))] if titles else []
     return head + narrator.promise(protocol) + checked
 
 
-def _about_comparison(book: MenuEntry) -> list[Line]:
+def _about_comparison(entry: MenuEntry) -> list[Line]:
     from playground.side_by_side.compare import SideBySide
 
     try:
-        found = SideBySide(comparisons.find(book.name)).comparison
+        found = SideBySide(comparisons.find(entry.name)).comparison
     except BadInput as error:
         return [line(("✗ ", "bad"), visible(str(error)))]
-    lines = [line((visible(found.title), "strong")), line((book.name, "dim"))]
+    lines = [line((visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *markdown.paragraphs(found.lesson), (), line(("Side by side:", "dim"))]
     for lane in found.lane:
         lines.append(
@@ -260,22 +260,22 @@ def _about_comparison(book: MenuEntry) -> list[Line]:
     return lines + narrator.sources(found.seeds)
 
 
-def _about_course(book: MenuEntry) -> list[Line]:
+def _about_course(entry: MenuEntry) -> list[Line]:
     from playground.catalog.course import load
 
     try:
-        file = load(courses.find(book.name))
+        file = load(courses.find(entry.name))
     except BadInput as error:
         return [line(("✗ ", "bad"), visible(str(error)))]
-    lines = [line((visible(book.title), "strong")), line((f"{file.minutes} minutes", "dim"))]
+    lines = [line((visible(entry.title), "strong")), line((f"{file.minutes} minutes", "dim"))]
     lines += [(), *markdown.paragraphs(file.course.lesson), ()]
     for number, part in enumerate(file.course.part):
         lines.append(line((f"{part.minutes:4} min  ", "dim"), visible(file.title(number))))
     return lines
 
 
-def _about_scenario(book: MenuEntry, found: Scenario) -> list[Line]:
-    lines = [line((visible(found.title), "strong")), line((book.name, "dim"))]
+def _about_scenario(entry: MenuEntry, found: Scenario) -> list[Line]:
+    lines = [line((visible(found.title), "strong")), line((entry.name, "dim"))]
     lines += [(), *markdown.paragraphs(found.lesson), ()]
     setup = ", ".join(f"{k} = {v}" for k, v in found.setup.items())
     lines.append(
