@@ -22,7 +22,7 @@ from playground.text.styled_text import plain
 if TYPE_CHECKING:
     from playground.catalog.comparison import ComparisonStep
     from playground.side_by_side.compare import ComparisonRow, SideBySide
-    from playground.side_by_side.partition_status import Seating
+    from playground.side_by_side.partition_status import PartitionStatus
 
 Lanes = Annotated[
     list[str] | None,
@@ -112,19 +112,23 @@ def _tell_row(row: ComparisonRow, steps: list[ComparisonStep]) -> None:
     views = row.views if row.differs else {"They are alike": next(iter(row.views.values()))}
     for name, view in views.items():
         say(f"{name}: {view}.", indent=2, hang=2)
-        for line in _served(view.seating, named=row.differs):
+        for line in _served(view.partition_status, named=row.differs):
             say(f"{line}.", indent=4, hang=2)
 
 
-def _served(seating: Seating, named: bool) -> Iterator[str]:
+def _served(partition_status: PartitionStatus, named: bool) -> Iterator[str]:
     """Each side: is it served, and who was told wrong?  Sides of lanes that are alike are not the
     same nodes, so they are not named."""
-    for seat in seating.totals:
-        wrong = [c.who for c in seating.clients if c.side == seat.side and c.consistent is False]
+    for status in partition_status.totals:
+        wrong = [
+            c.who
+            for c in partition_status.clients
+            if c.side == status.side and c.consistent is False
+        ]
         whom = f" ({listed(wrong)})" if wrong and named else ""
-        cut = len(seating.sides) > 1
-        who = f"side {seat.side + 1}" if cut and not named else seat.who
-        yield f"{who}: {seat.verdict}{whom}"
+        cut = len(partition_status.sides) > 1
+        who = f"side {status.side + 1}" if cut and not named else status.who
+        yield f"{who}: {status.verdict}{whom}"
 
 
 def _tell_phases(rows: list[ComparisonRow]) -> None:
@@ -134,10 +138,10 @@ def _tell_phases(rows: list[ComparisonRow]) -> None:
 
     tables: dict[tuple[str, ...], list[list[str]]] = {}
     for name in rows[0].views if rows else ():
-        past = phases(row.views[name].seating for row in rows)
+        past = phases(row.views[name].partition_status for row in rows)
         if len(past) > 1:
-            cells = [f"{_yes(seat.available)}, {_yes(seat.consistent)}" for _, seat in past]
-            agreed = _yes(rows[-1].views[name].seating.agreed)
+            cells = [f"{_yes(status.available)}, {_yes(status.consistent)}" for _, status in past]
+            agreed = _yes(rows[-1].views[name].partition_status.agreed)
             tables.setdefault(tuple(n for n, _ in past), []).append([name, *cells, agreed])
     for labels, lanes in tables.items():
         say()
@@ -173,10 +177,10 @@ def _row(row: ComparisonRow) -> dict[str, Any]:
             name: {
                 "goals": dict(view.goals),
                 "told": dict(view.told),
-                "waiting": list(view.seating.waiting),
-                "served": [asdict(seat) for seat in view.seating.totals],
-                "agreed": view.seating.agreed,
-                "clients": [asdict(seat) for seat in view.seating.clients],
+                "waiting": list(view.partition_status.waiting),
+                "served": [asdict(status) for status in view.partition_status.totals],
+                "agreed": view.partition_status.agreed,
+                "clients": [asdict(status) for status in view.partition_status.clients],
                 "broken": list(view.broken),
                 "refused": list(view.refused),
             }

@@ -66,8 +66,8 @@ def speaking(session: Session, traitors: Sequence[Pid], strategy: str) -> Moment
         if follows or pid not in state.world.corrupt:
             command = CorruptCommand(pid, follows)
             turned.append(str(command))
-            for deed in session.resolver.corrupt(state, command):
-                state = advance(state, deed, session.monitor).state
+            for action in session.resolver.corrupt(state, command):
+                state = advance(state, action, session.monitor).state
     if state.world.rules.model.timing == "rounds" and not state.flights:
         with suppress(CannotStep):
             after = advance(state, Tick(), session.monitor).state
@@ -106,8 +106,8 @@ def _options(
     told: Options = {}
     for lie in found:
         m = lie.message
-        deed = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        told[names[m]] = Option((spell(state, deed),), _effect(lie.heard))
+        action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
+        told[names[m]] = Option((spell(state, action),), _effect(lie.heard))
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
     no_more = Option((*(f"drop {f.name}" for f in flights), silent))
     if flight is None or said is None:

@@ -17,7 +17,7 @@ from playground.scripts.expectations import Expectation, flat
 from playground.session.long_run import LongTask
 from playground.session.session import Session
 from playground.side_by_side.lane_command import Turn, take_turn
-from playground.side_by_side.partition_status import Seating, seating
+from playground.side_by_side.partition_status import PartitionStatus, partition_status
 from playground.text.errors import BadInput, unknown
 from playground.text.grammar import WORDS, parse
 from playground.values import Map, text
@@ -42,15 +42,16 @@ class LaneSummary:
     told     the last output of each node
     broken   the violated properties
     refused  why commands of the last step were refused
-    seating  for a register, the availability and consistency that its clients see
     labels   the label of each property, by name
+
+    For a register, `partition_status` has the availability and consistency that its clients see.
     """
 
     goals: tuple[tuple[str, str], ...]
     told: tuple[tuple[str, str], ...]
     broken: tuple[str, ...]
     refused: tuple[str, ...]
-    seating: Seating
+    partition_status: PartitionStatus
     labels: Map[str, str] = Map()
 
     def short_title(self, name: str) -> str:
@@ -63,7 +64,7 @@ class LaneSummary:
         told = ", ".join(f"{pid} {what}" for pid, what in self.told)
         parts = [f"{self.full_title(goal)} {GOAL_PHRASES[word]}" for goal, word in self.goals]
         parts.append(told)
-        parts += [f"{pid} waits" for pid in self.seating.waiting]
+        parts += [f"{pid} waits" for pid in self.partition_status.waiting]
         parts += [f"{self.full_title(name)} is violated" for name in self.broken]
         parts += [f"refused: {line}" for line in self.refused]
         return "; ".join(p for p in parts if p) or "nothing yet"
@@ -85,14 +86,14 @@ class ComparisonRow:
         """
         views = list(self.views.values())
         shared = set.intersection(*({name for name, _ in v.goals} for v in views))
-        register = all(v.seating.totals for v in views)
+        register = all(v.partition_status.totals for v in views)
         seen = {
             (
                 tuple(sorted((n, w) for n, w in v.goals if n in shared)),
                 frozenset(what for _, what in v.told),
                 bool(v.broken),
                 bool(v.refused),
-                tuple((s.available, s.consistent) for s in v.seating.totals if register),
+                tuple((s.available, s.consistent) for s in v.partition_status.totals if register),
             )
             for v in views
         }
@@ -336,6 +337,6 @@ def look(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
         ),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,
-        seating=seating(session),
+        partition_status=partition_status(session),
         labels=Map((p.name, p.label) for p in session.properties),
     )

@@ -25,9 +25,9 @@ def differences(row: ComparisonRow) -> list[Line]:
 def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
     if lane.broken:
         yield f"{', '.join(map(lane.short_title, lane.broken))} violated", "bad"
-    if waiting := lane.seating.waiting:
+    if waiting := lane.partition_status.waiting:
         yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
-    said = lane.seating.totals and (waiting or lane.broken)  # all that matters to clients
+    said = lane.partition_status.totals and (waiting or lane.broken)  # all that matters to clients
     for goal, word in () if said else lane.goals:
         if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
             yield f"{lane.short_title(goal)} {word}", TAGS.get(word, "bad")

@@ -7,7 +7,12 @@ from collections.abc import Iterable, Iterator
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.verdicts import Word
-from playground.side_by_side.partition_status import Seat, Seating, phases, seating
+from playground.side_by_side.partition_status import (
+    ClientStatus,
+    PartitionStatus,
+    partition_status,
+    phases,
+)
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.values import replace
 from playground.views.pictures import drawings, figure, is_cut
@@ -30,19 +35,19 @@ NAME = 10
 
 
 def lane_lines(
-    session: Session, before: State, past: Iterable[Seating] = (), columns: int = 80
+    session: Session, before: State, past: Iterable[PartitionStatus] = (), columns: int = 80
 ) -> list[Line]:
     """Render a lane's current state, verdicts first, marking changes since `before`.
 
     `past` holds the partition status after each earlier turn.
     """
-    seats = seating(session)
-    clients = {seat.who: seat for seat in seats.clients}
-    served = [*_served([*past, seats], columns - NAME)]
+    partition = partition_status(session)
+    clients = {status.who: status for status in partition.clients}
+    served = [*_served([*past, partition], columns - NAME)]
     picture = [] if served else _picture(session, before, columns)
     lines = [*served, *verdicts(session), (), *picture]
-    for number, part in enumerate(seats.sides, start=1):
-        if len(seats.sides) > 1:
+    for number, part in enumerate(partition.sides, start=1):
+        if len(partition.sides) > 1:
             lines.append(line((f"═══ side {number} ═══", "warn")))
         first = sorted(part, key=lambda pid: pid not in clients)
         for pid in first:
@@ -82,20 +87,20 @@ def verdicts(session: Session) -> Iterator[Line]:
         yield line(("✓ ", "good"), counted)
 
 
-def _served(seatings: Iterable[Seating], columns: int) -> Iterator[Line]:
+def _served(statuses: Iterable[PartitionStatus], columns: int) -> Iterator[Line]:
     """Tabulate availability and consistency before a partition, on each side, and after it."""
-    seatings = list(seatings)
-    rows = phases(seatings)
-    if not any(seat.available is not None for _, seat in rows):
+    statuses = list(statuses)
+    rows = phases(statuses)
+    if not any(status.available is not None for _, status in rows):
         return
     head = next((head for head in HEADS if len(head) <= columns), HEADS[-1])
     yield line(" " * NAME, (head, "dim"))
-    for name, seat in rows:
-        available = _yes(seat.available, head.index(" ") + 1)
-        yield line((pad(name, NAME), "strong"), available, _yes(seat.consistent, 0))
-    if len(rows) > 1 and seatings[-1].agreed is not None:
-        sign: Cell = ("✓ ", "good") if seatings[-1].agreed else ("✗ ", "bad")
-        yield line(sign, f"the last reads {'agree' if seatings[-1].agreed else 'differ'}")
+    for name, status in rows:
+        available = _yes(status.available, head.index(" ") + 1)
+        yield line((pad(name, NAME), "strong"), available, _yes(status.consistent, 0))
+    if len(rows) > 1 and statuses[-1].agreed is not None:
+        sign: Cell = ("✓ ", "good") if statuses[-1].agreed else ("✗ ", "bad")
+        yield line(sign, f"the last reads {'agree' if statuses[-1].agreed else 'differ'}")
     yield ()
 
 
@@ -105,12 +110,12 @@ def _yes(holds: bool | None, columns: int) -> Cell:
     return pad(word, max(columns, len(word))), tag
 
 
-def _node(view: NodeView, seat: Seat | None) -> Line:
+def _node(view: NodeView, status: ClientStatus | None) -> Line:
     """Describe a client by its request, and any other node by its changes."""
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
     head = line(mark, (f"{view.pid} ", "name"))
-    if seat is not None:
-        return head + _asked(seat)
+    if status is not None:
+        return head + _asked(status)
     if view.decision:
         return line(*head, (f"{visible(view.outcome)} ", "good"), *_changes(view))
     return head + (_changes(view) or telling_fields(view))
@@ -137,11 +142,13 @@ def telling_fields(view: NodeView, tag: str = "dim") -> Line:
     return line(*cells)
 
 
-def _asked(seat: Seat) -> Line:
+def _asked(status: ClientStatus) -> Line:
     """Describe a client's last request and its result."""
-    told: Cell = ("⊘ waits", "bad") if seat.available is False else (visible(seat.answer), "good")
-    wrong: Cell = (" ✗ not consistent", "bad") if seat.consistent is False else ("", "")
-    return line((f"{visible(seat.asked)} → ", "code"), told, wrong)
+    told: Cell = (
+        ("⊘ waits", "bad") if status.available is False else (visible(status.answer), "good")
+    )
+    wrong: Cell = (" ✗ not consistent", "bad") if status.consistent is False else ("", "")
+    return line((f"{visible(status.asked)} → ", "code"), told, wrong)
 
 
 def lane_remark(session: Session) -> str:

@@ -20,7 +20,7 @@ from playground.views.view import positional
 
 
 @dataclass(frozen=True)
-class Seat:
+class ClientStatus:
     """The status of one client, or of a whole side (then `asked` is "").
 
     side        the index of its side, from 0
@@ -46,7 +46,7 @@ class Seat:
 
 
 @dataclass(frozen=True)
-class Seating:
+class PartitionStatus:
     """The sides of a partition (one if there is none) and, for a register, their status.
 
     clients  the status of each client
@@ -56,29 +56,29 @@ class Seating:
     """
 
     sides: tuple[tuple[Pid, ...], ...]
-    clients: tuple[Seat, ...] = ()
-    totals: tuple[Seat, ...] = ()
+    clients: tuple[ClientStatus, ...] = ()
+    totals: tuple[ClientStatus, ...] = ()
     agreed: bool | None = None
     told: int = 0
 
     @property
     def waiting(self) -> tuple[Pid, ...]:
         """The clients that are waiting for a reply."""
-        return tuple(seat.who for seat in self.clients if seat.available is False)
+        return tuple(status.who for status in self.clients if status.available is False)
 
 
-def phases(seatings: Iterable[Seating]) -> list[tuple[str, Seat]]:
+def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
     """Return the named final status of each phase: before a partition, on each side, and after it.
 
     A phase is omitted until it has seen an invocation or a response.
     """
-    ends: list[Seating] = []
-    for now in seatings:
+    ends: list[PartitionStatus] = []
+    for now in statuses:
         if ends and ends[-1].sides == now.sides:
             ends[-1] = now
         elif not ends or ends[-1].told != now.told:
             ends.append(now)
-    found: list[tuple[str, Seat]] = []
+    found: list[tuple[str, ClientStatus]] = []
     for number, end in enumerate(ends):
         whole = "after" if number else "before" if len(ends) > 1 else "overall"
         names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
@@ -86,7 +86,7 @@ def phases(seatings: Iterable[Seating]) -> list[tuple[str, Seat]]:
     return found
 
 
-def seating(session: Session) -> Seating:
+def partition_status(session: Session) -> PartitionStatus:
     """Return the current partition status of a session."""
     world = session.world
     parts = sides(world)
@@ -96,12 +96,12 @@ def seating(session: Session) -> Seating:
     elif services.operations in sees and (calls := _as_register(world)):
         told, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
     else:
-        return Seating(parts)
+        return PartitionStatus(parts)
     history = registers.history_of(told)
     last = dict(told)
     asked = {pid: event for pid, event in told if isinstance(event, Input)}
     clients = [
-        Seat(
+        ClientStatus(
             pid,
             side,
             positional(asked[pid]),
@@ -114,7 +114,7 @@ def seating(session: Session) -> Seating:
         if pid in asked
     ]
     totals = tuple(_totals(parts, clients, history))
-    return Seating(parts, tuple(clients), totals, convergent(history).holds, len(told))
+    return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(told))
 
 
 def _available(last: Event, waits: bool, down: bool) -> bool | None:
@@ -185,9 +185,11 @@ def _linked(world: World, a: Pid, b: Pid) -> bool:
 
 
 def _totals(
-    parts: tuple[tuple[Pid, ...], ...], clients: list[Seat], history: History
-) -> Iterator[Seat]:
+    parts: tuple[tuple[Pid, ...], ...], clients: list[ClientStatus], history: History
+) -> Iterator[ClientStatus]:
     for side, part in enumerate(parts):
         served = [s.available for s in clients if s.side == side and s.available is not None]
         name = f"side {side + 1} ({' '.join(part)})" if len(parts) > 1 else "everybody"
-        yield Seat(name, side, "", "", all(served) if served else None, consistent(history, part))
+        yield ClientStatus(
+            name, side, "", "", all(served) if served else None, consistent(history, part)
+        )

@@ -34,8 +34,12 @@ class VerdictTable(NamedTuple):
 def verdict_table(side_by_side: SideBySide) -> VerdictTable:
     """Tabulate a register's availability and consistency by phase, or else goals and violations."""
     past = side_by_side.rows
-    seats = [phases(row.views[lane].seating for row in past) for lane in side_by_side.sessions]
-    lanes = [{name: (seat.available, seat.consistent) for name, seat in lane} for lane in seats]
+    by_lane = [
+        phases(row.views[lane].partition_status for row in past) for lane in side_by_side.sessions
+    ]
+    lanes = [
+        {name: (status.available, status.consistent) for name, status in lane} for lane in by_lane
+    ]
     if past and all(lanes):
         names = _in_order(lanes)
         rows = [(name, [_served(lane.get(name)) for lane in lanes]) for name in names]
@@ -88,9 +92,9 @@ def _telling(session: Session) -> dict[str, Word]:
     return {titles[n]: w for n, w in words if n == "agreement" or n in goals or w == "violated"}
 
 
-def _served(seat: tuple[bool | None, bool | None] | None) -> Line:
+def _served(status: tuple[bool | None, bool | None] | None) -> Line:
     signs = {True: ("✓", "good"), False: ("✗", "bad"), None: ("–", "dim")}
-    available, consistent = seat or (None, None)
+    available, consistent = status or (None, None)
     return line(signs[available], " ", signs[consistent])
 
 

@@ -149,15 +149,15 @@ class StepLog:
         history = self._session.history
         before = history.at(first - 1)
         for n, result in history.walk(first, last):
-            deed = history.deed(n)
+            action = history.deed(n)
             world = result.state.world
-            event, cause = tell(before, deed, result), self._cause(before, deed)
+            event, cause = tell(before, action, result), self._cause(before, action)
             yield DiagramStep(event, world.down, cause, bool(world.cuts))
             before = result.state
 
-    def _cause(self, before: State, deed: SessionAction) -> int | None:
+    def _cause(self, before: State, action: SessionAction) -> int | None:
         """Return the step that sent the message on which an action operates."""
-        match deed:
+        match action:
             case MessageAction(_, key) | EditInFlight(key):
                 flight = before.flights.get(key)
                 return self._sent(flight) if flight else None
@@ -172,8 +172,8 @@ class StepLog:
         A crash during a step that all nodes take, such as a tick, cuts it short only for the
         crashed node.
         """
-        deed = self._session.history.deed(flight.step) if flight.step else None
-        cut_short = isinstance(deed, CrashInStep) and deed.pid != flight.envelope.src
+        action = self._session.history.deed(flight.step) if flight.step else None
+        cut_short = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
         return flight.step - cut_short
 
     def orders(self, here: int, steps: range) -> dict[int, Order]:

@@ -118,8 +118,8 @@ class Survey:
         codes = Counter(c % verbs if c >= 0 else c for c in history.codes(first - 1, last))
         counts: Counter[str] = Counter()
         for code, times in codes.items():
-            deed = VERBS[code] if code >= 0 else type(history.decode(code)).__name__
-            counts[_SORTS.get(deed, "")] += times
+            action = VERBS[code] if code >= 0 else type(history.decode(code)).__name__
+            counts[_SORTS.get(action, "")] += times
         for sort in dict.fromkeys(_SORTS.values()):
             if counts[sort]:
                 yield sort, counts[sort]
@@ -184,11 +184,13 @@ class Survey:
         known, marks = self._noted.get(branch, (0, []))
         if known < len(branch.codes):
             fresh = enumerate(branch.codes[known:], branch.fork + known + 1)
-            for step, deed in ((n, self._session.history.decode(c)) for n, c in fresh if c < 0):
-                if isinstance(deed, Corrupt):
-                    marks.append(Landmark(step, "☠", "bad", f"{deed.pid} corrupted", 3, deed.pid))
-                elif isinstance(deed, Forge):
-                    src = deed.envelope.src
+            for step, action in ((n, self._session.history.decode(c)) for n, c in fresh if c < 0):
+                if isinstance(action, Corrupt):
+                    marks.append(
+                        Landmark(step, "☠", "bad", f"{action.pid} corrupted", 3, action.pid)
+                    )
+                elif isinstance(action, Forge):
+                    src = action.envelope.src
                     marks.append(Landmark(step, "!", "bad", f"forged from {src}", 2, src))
             self._noted[branch] = len(branch.codes), marks
         return marks

@@ -85,24 +85,24 @@ def arrivals(session: Session, command: c.Command) -> list[tuple[Pid, Preview]]:
     """
     state = session.state
     if isinstance(command, c.ForgeCommand):
-        deeds: Sequence[Forge | EditInFlight] = session.resolver.forge(command)
+        actions: Sequence[Forge | EditInFlight] = session.resolver.forge(command)
     elif isinstance(command, c.EditCommand):
-        deeds = [session.resolver.edit(state, command)]
+        actions = [session.resolver.edit(state, command)]
     else:
         return []
-    return [arrival(session, state, deed) for deed in deeds]
+    return [arrival(session, state, action) for action in actions]
 
 
-def arrival(session: Session, state: State, deed: Forge | EditInFlight) -> tuple[Pid, Preview]:
+def arrival(session: Session, state: State, action: Forge | EditInFlight) -> tuple[Pid, Preview]:
     """Return the receiver and the preview of a message forged or edited in `state`.
 
     Raises BadInput if the message cannot be created.
     """
     try:
-        after = advance(state, deed, session.monitor)
+        after = advance(state, action, session.monitor)
     except CannotStep as error:
         raise BadInput(str(error)) from error
-    left = tuple(f"outside the model: {what}" for what in tell(state, deed, after).outside)
+    left = tuple(f"outside the model: {what}" for what in tell(state, action, after).outside)
     newest = after.state.flights[after.state.keys - 1]
     told = _deliver(session, after.state, newest.key)
     return newest.envelope.dst, replace(told, alarms=(*left, *told.alarms))
@@ -118,13 +118,13 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     role: Any = type(layer_at(node, envelope.path) or node)
     kind: Any = type(envelope.message)
     title = f"{dotted((envelope.dst, *envelope.path))} · {_called(role, kind)}"
-    deed = MessageAction("deliver", key)
+    action = MessageAction("deliver", key)
     why = why_not(state, flight)
     calls: list[Call] = []
     result: Transition | None = None
     alarms: list[str] = []
     try:
-        result, calls = traced(partial(advance, state, deed, session.monitor))
+        result, calls = traced(partial(advance, state, action, session.monitor))
     except NotEnabled:
         since = down_since(session.history, envelope.dst) if why == f"{envelope.dst} is down" else 0
         alarms.append(f"cannot be delivered: {why}" + (f" since step {since}" if since else ""))
@@ -133,7 +133,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     else:
         if why:
             alarms.append(f"out of order: {why}")
-    event = tell(state, deed, result) if result else None
+    event = tell(state, action, result) if result else None
     effects, news = _outcome(session, event) if event else ((), ())
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]

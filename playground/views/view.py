@@ -56,7 +56,7 @@ class NodeView(Record):
     timers: tuple[TimerView, ...] = ()
     decision: str = ""
     since: str = ""
-    fuse: int | None = None
+    crash_after: int | None = None
     corrupt: bool = False
     clock: str = ""
     moved: bool = False
@@ -108,7 +108,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         timers=timer_views(pid, before, now),
         decision=say(decision.output) if decision else "",
         since=say(last.output) if decision and last and last.step > decision.step else "",
-        fuse=now.world.fuses.get(pid),
+        crash_after=now.world.fuses.get(pid),
         corrupt=pid in now.world.corrupt,
         clock=_clock(now.world.time, pid) if now.world.time else "",
         moved=moved,

@@ -9,7 +9,7 @@ import pytest
 from playground.catalog import catalog, comparisons
 from playground.session.session import Session
 from playground.side_by_side.compare import SideBySide
-from playground.side_by_side.partition_status import phases, seating
+from playground.side_by_side.partition_status import partition_status, phases
 from playground.text.errors import BadInput
 from tests.session.test_long_run import FAILING
 
@@ -73,7 +73,9 @@ def test_lanes_are_chosen_by_name_or_protocol(tmp_path: Path) -> None:
 
 def test_the_tour_through_a_partition_tells_which_clients_are_not_served() -> None:
     tour = list(SideBySide(comparisons.find("cap_tour")).play())
-    served = [{name: view.seating.waiting for name, view in row.views.items()} for row in tour]
+    served = [
+        {name: view.partition_status.waiting for name, view in row.views.items()} for row in tour
+    ]
     both = ("w1", "r1")
     expected = [(), (), ("w1",), ("w1",), both, both, (), ()]
     assert [step["ABD (CP)"] for step in served] == expected
@@ -88,8 +90,8 @@ def test_the_tour_tells_who_was_served_and_told_right_before_during_and_after_th
     tour = list(SideBySide(comparisons.find("cap_tour")).play())
     told = {
         name: [
-            (when, seat.available, seat.consistent)
-            for when, seat in phases(row.views[name].seating for row in tour)
+            (when, status.available, status.consistent)
+            for when, status in phases(row.views[name].partition_status for row in tour)
         ]
         for name in tour[0].views
     }
@@ -147,15 +149,15 @@ def test_a_side_on_which_nobody_was_asked_is_neither_available_nor_not() -> None
     session = Session(catalog.load("registers/abd_mwmr"))
     for line in ("ask w1 Write value=A", "finish", "cut {w1,S1,S2} | {r1,r2,w2,S3}"):
         session.say(line)
-    left, right = seating(session).totals
+    left, right = partition_status(session).totals
     assert (left.verdict, right.verdict) == ("available", "not asked")
-    assert [name for name, _ in phases([seating(session)])] == ["side 1", "side 2"]
+    assert [name for name, _ in phases([partition_status(session)])] == ["side 1", "side 2"]
 
 
 def test_a_replicated_service_is_judged_like_a_register_if_it_is_one() -> None:
     *_, split, elected, read, _ = SideBySide(comparisons.find("cap_paxos")).play()
     sides = [
-        [seat.verdict for seat in row.views["Multi-Paxos"].seating.totals]
+        [status.verdict for status in row.views["Multi-Paxos"].partition_status.totals]
         for row in (split, elected, read)
     ]
     left = "not available, consistent"
@@ -171,12 +173,12 @@ def test_a_client_that_was_down_waits_for_nothing_and_other_objects_are_not_judg
     session = Session(protocol, {"object": "register"})
     for line in ("ask c1 Call f=write value=1", "ask c2 Call f=read", "crash c1", "recover c1"):
         session.say(line)
-    assert [seat.available for seat in seating(session).clients] == [None, False]
+    assert [status.available for status in partition_status(session).clients] == [None, False]
     session.say("ask c1 Call f=cas value=(1,2)")
-    assert seating(session).clients == ()
+    assert partition_status(session).clients == ()
     counter = Session(protocol)
     counter.say("ask c1 Call f=read")
-    assert seating(counter).clients == ()
+    assert partition_status(counter).clients == ()
 
 
 BAD = [

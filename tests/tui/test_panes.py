@@ -221,7 +221,7 @@ def test_a_small_pane_keeps_its_first_rows_whatever_has_changed() -> None:
 
 
 def test_a_narrow_pane_tells_that_a_crash_is_near() -> None:
-    view = NodeView("p6", "process", True, (), fuse=1)
+    view = NodeView("p6", "process", True, (), crash_after=1)
     assert "✂ after 1 " in plain(pane_lines(view, 20, 3)[0])
     assert "✂ crash after 1 " in plain(pane_lines(view, 30, 3)[0])
 

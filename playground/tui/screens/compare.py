@@ -182,7 +182,9 @@ class Compare(QuizScreen, CommandScreen):
         turns = side_by_side.turns
         for index, lane in enumerate(self._lanes):
             lane.since = turns[-1].before[lane.title] if turns else 0
-            lane.past = [row.views[lane.title].seating for row in self.side_by_side.rows[:-1]]
+            lane.past = [
+                row.views[lane.title].partition_status for row in self.side_by_side.rows[:-1]
+            ]
             lane.set_class(index == self.chosen, "-chosen")
             lane.sync(index == self.chosen)
         where = f"{side_by_side.done} of {side_by_side.total}"

@@ -12,7 +12,7 @@ from textual.message import Message
 
 from playground.session.session import Session
 from playground.side_by_side.lane_view import lane_lines, lane_remark
-from playground.side_by_side.partition_status import Seating
+from playground.side_by_side.partition_status import PartitionStatus
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip, visible, wrap
 from playground.tui.widgets.lines import Lines
@@ -60,7 +60,7 @@ class LaneView(Container):
         self.title = name
         self.session = session
         self.since = 0
-        self.past: list[Seating] = []
+        self.past: list[PartitionStatus] = []
 
     def compose(self) -> ComposeResult:
         yield LaneState(self._heading(False))

@@ -70,9 +70,9 @@ def _state(view: NodeView, columns: int) -> Line:
         return line((" ✖ DOWN", "bad"))
     if view.corrupt:
         return line((" ☠ corrupt", "bad"))
-    if view.fuse is None:
+    if view.crash_after is None:
         return ()
-    whole, brief = f" ✂ crash after {view.fuse}", f" ✂ after {view.fuse}"
+    whole, brief = f" ✂ crash after {view.crash_after}", f" ✂ after {view.crash_after}"
     return line((whole if width(view.pid) + width(whole) <= columns - 5 else brief, "warn"))
 
 
