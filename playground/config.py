@@ -1,4 +1,4 @@
-"""What a user likes: a theme, and other keys; in files that `playground locate` tells."""
+"""The user's configuration: a theme and key bindings. `playground locate` prints the paths."""
 
 from __future__ import annotations
 
@@ -14,20 +14,22 @@ from playground.text.files import place, read
 
 
 class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """
+    """The contents of config.toml:
+
     theme = "playground-light"
 
     [keys]
     "message.drop" = "x,delete"
     """
 
-    theme: Annotated[str, msgspec.Meta(description="of those in the palette")] = ""
-    keys: Annotated[dict[str, Any], msgspec.Meta(description="action = keys with commas")] = {}
+    theme: Annotated[str, msgspec.Meta(description="a theme from the command palette")] = ""
+    keys: Annotated[dict[str, Any], msgspec.Meta(description="action = comma-separated keys")] = {}
 
     @property
     def wishes(self) -> dict[str, Any]:
-        """What is said of the keys of each action, by its name.  Without quotation marks TOML takes
-        `message.drop` for a table in a table."""
+        """The configured keys by action name, flattening an unquoted `message.drop`, which TOML
+        nests.
+        """
         found: dict[str, Any] = {}
         for name, keys in self.keys.items():
             inner = keys if isinstance(keys, dict) else {"": keys}
@@ -35,15 +37,15 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
         return found
 
     def place_of(self, name: str) -> tuple[str, ...]:
-        """Where the keys of an action stand in the file."""
+        """Return the key path of an action's binding in the file."""
         return ("keys", name) if name in self.keys else ("keys", *name.split(".", 1))
 
 
 class ThemeFile(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """A theme, called as its file is; what is left out is as in ours.
+    """A theme, named after its file. Omitted colours keep their default values.
 
-    primary = "#7aa2d8"  # what the keys go to
-    accent = "#ffb454"   # what has just happened
+    primary = "#7aa2d8"  # the focused pane
+    accent = "#ffb454"   # the latest change
     """
 
     primary: str
@@ -64,28 +66,28 @@ def _folder() -> Path:
 
 
 def config_path() -> Path:
-    """Where the file stands, if there is one."""
+    """Return the path of the config file, which need not exist."""
     return _folder() / "config.toml"
 
 
 def themes_path() -> Path:
-    """The folder of theme files, if there is one."""
+    """Return the folder of theme files, which need not exist."""
     return _folder() / "themes"
 
 
 def load(path: Path | None = None) -> Config:
-    """The user's wishes; by default there are none.  Raises BadInput, with the place."""
+    """Load the config file, or return the defaults if there is none. Raises BadInput."""
     path = path or config_path()
     return read(text_of(path), path, Config) if path.is_file() else Config()
 
 
 def theme_files() -> dict[Path, ThemeFile]:
-    """The user's own themes.  Raises BadInput, with the place."""
+    """Load the user's themes. Raises BadInput, with the location."""
     paths = sorted(themes_path().glob("*.toml"))
     return {path: read(text_of(path), path, ThemeFile) for path in paths}
 
 
 def wrong(sentence: str, *keys: str, path: Path | None = None) -> BadInput:
-    """An error about the thing of these keys in the config file, or in the one at `path`."""
+    """Return an error located at a key path in the config file, or in the file at `path`."""
     path = path or config_path()
     return BadInput(sentence, place(text_of(path), path, *keys) if path.is_file() else None)

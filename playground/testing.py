@@ -1,4 +1,4 @@
-"""What the tests of a protocol need.  All names here are public, and stay."""
+"""The public API for testing protocols. All names here are stable."""
 
 from __future__ import annotations
 
@@ -41,8 +41,11 @@ __all__ = [
 
 
 def load(name: str, beside: str | Path = "") -> ProtocolFile:
-    """A protocol of the catalog, or the one in a file: `load("ring.py", __file__)` is the one in
-    ring.py beside the test.  Its `module` is what `search` takes.  Raises BadInput."""
+    """Load a protocol from the catalog or from a file. Raises BadInput.
+
+    `load("ring.py", __file__)` loads ring.py from the test's folder. Pass the result's `module` to
+    `search`.
+    """
     return catalog.load(name, Path(beside).parent)
 
 
@@ -58,15 +61,15 @@ def simulate(
     crash: int = 0,
     seed: int = 0,
 ) -> Summary:
-    """Random runs, each continued fairly to its end, as `playground simulate` makes them.  Raises
+    """Simulate runs as `playground simulate` does, each continued fairly to its end. Raises
     BadInput.
 
-    setup      arguments of the protocol's setup(); `bug` chooses a known bug
-    asks       inputs such as "p1 Propose value=A"; the protocol's workload if there are none
-    schedule   "fifo", "live", "random" or "rounds"
-    loss       probability that a message is lost; `duplicate` likewise
-    crash      at most so many crashes in each run
-    seed       of the first run; the next one has one more
+    setup     arguments of the protocol's setup(); `bug` selects a known bug
+    asks      inputs such as "p1 Propose value=A"; by default the protocol's workload
+    schedule  "fifo", "live", "random" or "rounds"
+    loss      the probability that a message is lost; `duplicate` likewise
+    crash     the maximum number of crashes per run
+    seed      the seed of the first run; later runs count up from it
     """
     plan = Plan(protocol, setup, asks, schedule, Odds(loss, duplicate, crash))
     return simulation.simulate(plan, runs, seed)
@@ -103,13 +106,13 @@ def fuzz(
 
 
 class Replayed(NamedTuple):
-    """Where a run led that was given line by line.
+    """The result of `replay`.
 
-    refused   why a line could not be carried out, and ended the run; None if all could
+    refused   why a line was refused, which ended the run; None if all were executed
     verdicts  for each property "holds", "violated", "reached", "blocked", "livelock" or "open"
-    bugs      the properties that broke although the run met all their assumptions
-    outside   the assumptions of the model that it left
-    nodes     the nodes at its end, by name
+    bugs      the properties that were violated although all their assumptions held
+    outside   the assumptions of the model that the run violated
+    nodes     the final nodes, by name
     """
 
     refused: str | None
@@ -122,8 +125,9 @@ class Replayed(NamedTuple):
 def replay(
     protocol: ProtocolFile, lines: Iterable[str], setup: Mapping[str, Any] = Map()
 ) -> Replayed:
-    """Carry out lines of the notation, such as "deliver Prepare p1>a1".  Raises BadInput if the
-    protocol can't be set up."""
+    """Execute lines of the notation, such as "deliver Prepare p1>a1". Raises BadInput if the
+    protocol can't be set up.
+    """
     session = Session(protocol, setup)
     refused = None
     for line in lines:

@@ -1,1 +1,1 @@
-"""What there is to play: protocols, scenarios and comparisons, and the files that define them."""
+"""Finds and loads protocols, scenarios, comparisons and courses."""

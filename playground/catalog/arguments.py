@@ -1,4 +1,4 @@
-"""Converts what files and users write to the types of a protocol's `setup` parameters."""
+"""Converts values from files and commands to the types of a protocol's `setup` parameters."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from playground.text.notation import value
 from playground.values import quoted, text
 
 LARGEST = 1000
-"""No size may be larger: nobody could look at so many nodes, nor wait for them."""
+"""The largest allowed integer argument. Larger systems are too slow to run and too big to show."""
 
 
 def setup_argument(given: Any, kind: Any) -> Any:
@@ -22,7 +22,7 @@ def setup_argument(given: Any, kind: Any) -> Any:
 
 
 def as_notation(given: Any) -> str:
-    """A TOML value as notation: an array is a tuple, a table a map."""
+    """Format a TOML value in the notation: an array becomes a tuple, and a table a map."""
     match given:
         case list():
             comma = "," if len(given) == 1 else ""
@@ -34,5 +34,5 @@ def as_notation(given: Any) -> str:
 
 
 def _key(name: str) -> str:
-    """TOML has only texts there, so it may be a number, too."""
+    """Format a table key. TOML keys are strings, so leave a possible number unquoted."""
     return name if re.fullmatch(r"[\w.-]+", name) else quoted(name)

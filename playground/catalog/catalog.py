@@ -1,4 +1,4 @@
-"""Loads protocols: the packaged ones, a file given by its path, and those of other packages."""
+"""Loads protocols: bundled ones, files given by path, and those of other packages."""
 
 from __future__ import annotations
 
@@ -54,9 +54,10 @@ E = TypeVar("E", bound=Event)
 
 
 class Bug(Record):
-    """A known bug: a subclass that takes the place of one role.
+    """A known bug: a subclass that replaces one role.
 
-    search  options of a search that finds it; or a scenario, which has the bug in it, and options
+    search  the options of a search that finds it, optionally preceded by a scenario that has the
+            bug
     """
 
     name: str
@@ -65,7 +66,7 @@ class Bug(Record):
     search: str = ""
 
     def command(self, protocol: str, broken: str) -> str:
-        """The search that finds how it breaks this property."""
+        """Return the search command that finds a violation of the property `broken`."""
         found = search_for(protocol, self.name, broken, self.search or PLAIN)
         return f"playground search {found}"
 
@@ -75,12 +76,13 @@ class Bug(Record):
 
 
 PLAIN = "--timers 0"
-"""The options that find a bug which needs no fault."""
+"""The search options for a bug that needs no fault."""
 
 
 def search_for(protocol: str, bug: str, broken: str, options: str) -> str:
-    """The arguments of `playground search`; a scenario at the head of the options already says
-    which protocol, with which bug."""
+    """Return the arguments of `playground search` for a bug. If `options` starts with a scenario,
+    that scenario already selects the protocol and the bug.
+    """
     if options.startswith("-"):
         return f"{protocol} --set bug={bug} --property {broken} {options}"
     return f"{options} --property {broken}"
@@ -88,15 +90,15 @@ def search_for(protocol: str, bug: str, broken: str, options: str) -> str:
 
 @dataclass(frozen=True)
 class ProtocolFile:
-    """What the playground knows of a protocol module."""
+    """A loaded protocol module, with its roles, events, properties and known bugs."""
 
     name: str
     module: ModuleType
-    below: tuple[type[Role], ...] = ()  # the roles of layers that other protocols give it
+    below: tuple[type[Role], ...] = ()  # the roles of layers from other protocols
 
     @property
     def place(self) -> str:
-        """The name by which it is found from any folder."""
+        """The name or absolute path that loads the protocol from any folder."""
         return str(Path(self.name).resolve()) if self.name.lower().endswith(".py") else self.name
 
     @property
@@ -105,7 +107,7 @@ class ProtocolFile:
 
     @property
     def title(self) -> str:
-        """Its promise in one line."""
+        """The first line of the protocol's docstring."""
         return self.doc.splitlines()[0]
 
     @cached_property
@@ -115,7 +117,7 @@ class ProtocolFile:
 
     @cached_property
     def _all_events(self) -> list[type[Event]]:
-        """Also those of layers that are called like others further up."""
+        """Every event class, including those whose names a higher layer also uses."""
         own = [x for x in vars(self.module).values() if isinstance(x, type)]
         bases = (Event, Message, Timer, Choice, Input, Output)
         found = [c for c in own if issubclass(c, Event) and c not in bases]
@@ -125,17 +127,17 @@ class ProtocolFile:
 
     @cached_property
     def classes(self) -> Map[str, type[Any]]:
-        """The events, and the other records that may stand in them and in nodes, by class name."""
+        """The events and the records that may appear in events and nodes, by class name."""
         own = [x for x in vars(self.module).values() if has_fields(x)]
         held = [kind for role in self.roles for kind in fields_of(role).values()]
         return Map({**classes_in(*own, *held, *self.events.values()), **self.events})
 
     def event(self, base: type[E], name: str) -> type[E]:
-        """The event called `name`, or so labelled in the paper; letters of any case."""
+        """Return the event with this class name or label, ignoring case."""
         return self.namesakes(base, name)[0]
 
     def namesakes(self, base: type[E], name: str) -> list[type[E]]:
-        """All events that are so called: each layer may have its own."""
+        """Return all events with this name. Each layer may have its own."""
         known = [e for e in self._all_events if issubclass(e, base)]
         if found := [e for e in known if name == e.__name__]:
             return found
@@ -152,7 +154,7 @@ class ProtocolFile:
 
     @cached_property
     def properties(self) -> tuple[Property, ...]:
-        """In the order of the file, each under the name that it has there."""
+        """The protocol's properties, in the order of the file."""
         found: dict[str, Property] = {}
         for x in vars(self.module).values():
             if isinstance(x, Property) and x not in found.values():
@@ -165,7 +167,7 @@ class ProtocolFile:
         return tuple(found.values())
 
     def property(self, name: str) -> Property:
-        """By name or by an id of the sheet, in any case."""
+        """Return the property with this name or id, ignoring case."""
         for p in self.properties:
             if name.lower() in (p.name.lower(), *(i.lower() for i in p.ids)):
                 return p
@@ -173,19 +175,19 @@ class ProtocolFile:
 
     @cached_property
     def showpieces(self) -> dict[str, Showpiece]:
-        """What is worth seeing of it, by name."""
+        """The protocol's notable situations, by name."""
         own = vars(self.module).values()
         return {x.name: x for x in own if isinstance(x, Showpiece)}
 
     @cached_property
     def measures(self) -> dict[str, Measure]:
-        """What a simulation measures of it, by name."""
+        """The quantities that a simulation measures, by name."""
         own = vars(self.module).values()
         return {x.name: x for x in own if isinstance(x, Measure)}
 
     @cached_property
     def pictures(self) -> tuple[Picture, ...]:
-        """Its own; if it has none, those of the problem that its events belong to."""
+        """The protocol's own pictures, or those of the problem module that defines its events."""
         places = dict.fromkeys(event.__module__ for event in self.events.values())
         problems = (sys.modules[name] for name in places if name in sys.modules)
         for module in (self.module, *problems):
@@ -211,15 +213,17 @@ class ProtocolFile:
         return bugs
 
     def whole(self) -> ProtocolFile:
-        """Itself, when its known bugs and its traitors are imported, too: then all nodes that it
-        may have can be unpickled."""
+        """Import the known bugs and Byzantine strategies, so that any node can be unpickled, and
+        return self.
+        """
         for ending in ("_wrong", "_traitor"):
             sibling(self.module, ending)
         return self
 
     def strategies(self, role: type[Role]) -> dict[str, type[Role]]:
-        """What a corrupted node of this role may do: the subclasses of its role in the sibling
-        module `<name>_traitor`, and falling silent."""
+        """Return the Byzantine strategies for a role: "silent", and the role's subclasses in the
+        sibling module `<name>_traitor`.
+        """
         right = [c for c in self.roles if "__breaks__" not in vars(c)]
         honest: Any = next(c for c in role.__mro__ if c in right)
         module = sibling(self.module, "_traitor")
@@ -233,7 +237,7 @@ class ProtocolFile:
         return dict(inspect.signature(self.module.setup).parameters)
 
     def setup(self, arguments: Mapping[str, Any] = Map()) -> Nodes:
-        """The nodes.  A text argument is read as notation; `bug` chooses a known bug."""
+        """Create the nodes. String arguments are parsed as notation; `bug` selects a bug."""
         given = dict(arguments)
         bug = given.pop("bug", None)
         with calling(self.module, "setup"):
@@ -248,12 +252,12 @@ class ProtocolFile:
         with calling(self.module, "setup"):
             try:
                 nodes = self.module.setup(**given)
-            except ValueError as error:  # how a setup refuses sizes that make no sense
+            except ValueError as error:  # setup() rejects invalid sizes this way
                 raise BadInput(f"{self.name} can't be set up: {error}") from None
         if not _are(Role, nodes):
             raise BadInput(f"{self.name}: setup() returned {nodes!r}, not a list of nodes")
         if not nodes:
-            raise BadInput(f"{self.name} can't be set up: there would be no node")
+            raise BadInput(f"{self.name} can't be set up: setup() returned no nodes")
         return self._with_bug(nodes, bug) if bug else nodes
 
     def _argument(self, name: str, given: Any, kind: Any) -> Any:
@@ -263,13 +267,13 @@ class ProtocolFile:
             raise BadInput(f"setup argument {name}: {error.sentence}") from None
 
     def _below(self, layers: Layers | str) -> Below:
-        """A protocol that this one takes layers from."""
+        """Load a protocol that supplies layers to this one."""
         name = layers.protocol if isinstance(layers, Layers) else str(layers)
         below = load(name, Path(str(self.module.__file__)).parent, again=False)
         return Below(name, below.parameters, below.setup)
 
     def over(self, nodes: Nodes) -> ProtocolFile:
-        """The same protocol, knowing also the words of the layers in these nodes."""
+        """Return this protocol extended with the roles of the layers in these nodes."""
         parts = {type(part): None for node in nodes for part in kinds(node)}
         return replace(self, below=tuple(r for r in parts if r not in self.roles))
 
@@ -280,12 +284,12 @@ class ProtocolFile:
         base = wrong.__mro__[1]
         there = dict.fromkeys(type(part).__name__ for node in nodes for part in kinds(node))
         if base.__name__ not in there:
-            has = f"this setup has none: only {', '.join(there)}"
-            raise BadInput(f"the bug {name} needs a {base.__name__}, and {has}")
+            has = f"this setup has only {', '.join(there)}"
+            raise BadInput(f"the bug {name} needs a {base.__name__}, but {has}")
         return [_wronged(wrong, base, node) for node in nodes]
 
     def model(self, nodes: Nodes) -> Model:
-        """What the protocol assumes, together with those that its layers come from."""
+        """Return the protocol's model, combined with the models of its layers."""
         with calling(self.module, "model"):
             try:
                 model = assumed(self.module, nodes)
@@ -296,7 +300,7 @@ class ProtocolFile:
         return model
 
     def workload(self, nodes: Nodes) -> list[Ask]:
-        """What to ask of whom for one failure-free decision."""
+        """Return the default inputs, which lead to one failure-free decision."""
         with calling(self.module, "workload"):
             asks = self.module.workload(nodes)
         if not _are(tuple, asks) or not all(len(a) > 1 and _are(Input, a[1:]) for a in asks):
@@ -305,15 +309,17 @@ class ProtocolFile:
         return list(asks)
 
     def source(self, role: type[Role], event: type[Event]) -> str:
-        """The text of the handler that `event` would run; "" if the role ignores it."""
+        """Return the source of the role's handler for `event`, or "" if it has none."""
         name = role.handlers.get(event)
         return inspect.cleandoc(inspect.getsource(getattr(role, name))) if name else ""
 
 
 def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolFile:
-    """The protocol called `name` (family/name, or name alone), or the one in the file `name`, which
-    is looked for in `folder` before it is looked for here, and imported `again`.  Raises
-    BadInput."""
+    """Load a protocol by name (family/name or name) or from a .py file. Raises BadInput.
+
+    A file is looked for in `folder`, then in the working directory. With `again`, it is imported
+    anew.
+    """
     if name.lower().endswith(".py"):
         beside = (folder or Path()) / name
         path = beside if beside.is_file() else Path(name)
@@ -356,8 +362,7 @@ def _checked(name: str, module: ModuleType) -> ProtocolFile:
 
 
 def _warn_of_addresses(protocol: ProtocolFile) -> None:
-    """Warns if nodes or messages hold what prints as its address in memory, which is another one in
-    each run."""
+    """Warn if nodes or messages hold objects that print as memory addresses, which vary by run."""
     try:
         roles = [kind for role in protocol.roles for kind in fields_of(role).values()]
         kinds = list(types_in(*protocol.events.values(), *roles))
@@ -378,7 +383,7 @@ def _are(kind: type[Any], found: object) -> bool:
 
 
 def _wronged(wrong: type[Role], base: type[Role], node: Role) -> Role:
-    """The node with `wrong` in the place of `base`, be it its own role or that of a layer."""
+    """Return the node with the role `base` replaced by `wrong`, at the top or in any layer."""
     parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
     below = {name: part for name, part in parts.items() if isinstance(part, Role)}
     parts |= {name: _wronged(wrong, base, part) for name, part in below.items()}

@@ -1,14 +1,14 @@
-"""What a comparison file holds.
+"""The format of comparison files.
 
-A comparison names lanes, each a protocol with its set-up, and has steps as a scenario does.  What
-is called differently in the protocols is a word of the script, `$leader`, and each lane says what
-it means there: a name, or whole lines of the notation, or "" where there is no such thing.
+A comparison has lanes, each a protocol with its set-up, and steps like a scenario's. Where the
+protocols differ, the script uses a variable such as `$leader`. Each lane defines it as a name, as
+whole lines of the notation, or as "" if it does not apply.
 
-A file may also hold lanes only, which stand `beside` those of another comparison, and play its
-script: so anybody can put a store of their own into the CAP tour.
+A file may also contain only lanes, which are added `beside` those of another comparison and play
+its script. That is how users add their own store to the CAP tour.
 
-Without lanes of its own a script goes with the protocols that somebody wants to compare: it may be
-a scenario, or a plain text with a line of the notation in each line.
+A script without lanes is played on the protocols that the user names. It may be a scenario, or a
+text file with one line of the notation per line.
 """
 
 from __future__ import annotations
@@ -39,15 +39,15 @@ class Lane(msgspec.Struct, forbid_unknown_fields=True):
     protocol: str
     setup: dict[str, Any] = {}
     model: Assumptions = msgspec.field(default_factory=Assumptions)
-    words: Annotated[Words, msgspec.Meta(description="what the words of the script mean here")] = {}
-    end: Annotated[dict[str, Any], msgspec.Meta(description="what must be true at the end")] = {}
+    words: Annotated[Words, msgspec.Meta(description="values of the script's variables")] = {}
+    end: Annotated[dict[str, Any], msgspec.Meta(description="expectations at the end")] = {}
 
 
 class ComparisonStep(msgspec.Struct, forbid_unknown_fields=True):
     say: str = ""
     do: list[str] = []
     ask: Question | None = None
-    notes: Annotated[str, msgspec.Meta(description="for the lecturer alone")] = ""
+    notes: Annotated[str, msgspec.Meta(description="private notes for the lecturer")] = ""
     expect: dict[str, dict[str, Any]] = {}  # by the name of the lane
 
 
@@ -69,9 +69,9 @@ class MoreLanes(msgspec.Struct, forbid_unknown_fields=True):
 
 @dataclass(frozen=True)
 class ComparisonFile:
-    """A comparison and the text that it was read from; `numbers` are the lines of its steps if that
-    is plain text.  If its lanes stand `beside` others, theirs come first, and the steps are those
-    of that file."""
+    """A comparison and its source. For a plain text script, `numbers` holds each step's line
+    number. With `beside`, that file supplies the steps and the first lanes.
+    """
 
     path: Path
     source: str
@@ -80,7 +80,7 @@ class ComparisonFile:
     beside: ComparisonFile | None = None
 
     def place(self, *keys: str | int) -> Place:
-        """Where the thing of these keys stands: place("step", 2, "do", 0)."""
+        """Return the location of a key path, as in place("step", 2, "do", 0)."""
         if self.beside is not None:
             own = int(keys[1]) - len(self.beside.comparison.lane)
             if keys[0] == "step" or own < 0:
@@ -92,8 +92,7 @@ class ComparisonFile:
 
 
 def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
-    """Reads and validates a file; if it has no lanes, these protocols are them.  Raises BadInput,
-    with the place."""
+    """Load and validate a comparison, using `protocols` if it has no lanes. Raises BadInput."""
     source = text_of(path)
     if path.suffix.lower() == ".toml" and LANE.search(source):
         if BESIDE.search(source):
@@ -106,7 +105,7 @@ def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
     rows = [(n, row.strip()) for n, row in enumerate(source.splitlines(), start=1)]
     rows = [(n, row) for n, row in rows if row and not row.startswith("#")]
     if not rows:
-        raise BadInput(f"{path.name} holds no lines to play, such as ask p1 Propose value=A")
+        raise BadInput(f"{path.name} has no commands; add a line such as ask p1 Propose value=A")
     steps = [ComparisonStep(do=[row]) for _, row in rows]
     lanes = [Lane(name, name) for name in protocols]
     found = Comparison(path.stem.replace("_", " "), lanes, steps)
@@ -114,7 +113,7 @@ def load(path: Path, protocols: Sequence[str]) -> ComparisonFile:
 
 
 def _beside(source: str, path: Path) -> ComparisonFile:
-    """More lanes for the script of another file, which is looked for in the same folder first."""
+    """Load a file that adds lanes to another comparison, looking in the same folder first."""
     more = read(source, path, MoreLanes)
     try:
         near = path.parent / more.beside
@@ -129,7 +128,9 @@ def _beside(source: str, path: Path) -> ComparisonFile:
 
 
 def _of_scenario(source: str, path: Path, protocols: Sequence[str]) -> Comparison:
-    """Its set-up and its model are for its own protocol, and what it expects is for nobody."""
+    """Turn a scenario into a comparison, without its expectations. Its set-up and model apply only
+    to its own protocol.
+    """
     told = scenario.parse(source, path).scenario
     lanes = [
         Lane(name, name, told.setup, told.model)

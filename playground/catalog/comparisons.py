@@ -1,4 +1,4 @@
-"""Finds comparison files: the packaged ones by name, any other by its path."""
+"""Finds comparison files: installed ones by name, others by path."""
 
 from __future__ import annotations
 
@@ -11,31 +11,30 @@ FOLDER = scenarios.ROOT / scenarios.COMPARISONS
 
 
 def names() -> list[str]:
-    """The comparisons that ship, or that other packages bring."""
+    """Return the names of the bundled comparisons and those of other packages."""
     return sorted(files())
 
 
 def files() -> dict[str, Path]:
-    """Each with its file."""
+    """Return the file of each comparison, by name."""
     others = {n: p for n, p in plugins.scripts().items() if scenarios.has(scenarios.LANE, p)}
     return {path.stem: path for path in FOLDER.glob("*.toml")} | others
 
 
 def titles() -> dict[str, str]:
-    """The title of each, without reading its file as TOML."""
+    """Return the title of each comparison, without parsing its TOML."""
     return {name: scenarios.title(path) for name, path in sorted(files().items())}
 
 
 def exists(name: str) -> bool:
-    """Does a comparison of this name ship, or is this path a file of one?"""
+    """Check whether `name` is an installed comparison or the path of a comparison file."""
     if name.lower().endswith(".toml"):
         return scenarios.has(scenarios.LANE, Path(name))
     return _short(name) in files()
 
 
 def find(name: str) -> Path:
-    """The file of a comparison or of a scenario that ships, or the one at this path.  Raises
-    BadInput."""
+    """Return the file of a comparison or scenario, given by name or path. Raises BadInput."""
     if path := files().get(_short(name)):
         return path
     if Path(name).is_file():

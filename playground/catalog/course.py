@@ -1,4 +1,4 @@
-"""What a course holds: scenarios, comparisons and pages of text, in the order of a lecture."""
+"""The format of course files: scenarios, comparisons and text pages, in lecture order."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from playground.text.files import place, read
 
 
 class CoursePart(msgspec.Struct, forbid_unknown_fields=True):
-    minutes: Annotated[int, msgspec.Meta(ge=1, description="how long it takes a class")]
-    title: Annotated[str, msgspec.Meta(description="of a page; else that of what is played")] = ""
+    minutes: Annotated[int, msgspec.Meta(ge=1, description="the planned duration in class")]
+    title: Annotated[str, msgspec.Meta(description="by default, the script's title")] = ""
     play: Annotated[str, msgspec.Meta(description="a scenario or a comparison")] = ""
     text: Annotated[str, msgspec.Meta(description="a page to read, in Markdown")] = ""
-    notes: Annotated[str, msgspec.Meta(description="for the lecturer alone")] = ""
+    notes: Annotated[str, msgspec.Meta(description="private notes for the lecturer")] = ""
 
 
 class Course(msgspec.Struct, forbid_unknown_fields=True):
@@ -35,8 +35,9 @@ class Course(msgspec.Struct, forbid_unknown_fields=True):
 
 @dataclass(frozen=True)
 class CourseFile:
-    """A course and the text that it was read from.  Each of its parts has a title, and a file
-    unless it is a page.  `implied`: nobody wrote it, it is all that one protocol has."""
+    """A course and its source. An `implied` course has no file: it is the list of one protocol's
+    scenarios.
+    """
 
     path: Path
     source: str
@@ -44,7 +45,7 @@ class CourseFile:
     implied: bool = False
 
     def place(self, *keys: str | int) -> Place:
-        """Where the thing of these keys stands."""
+        """Return the location of a key path in the file."""
         return place(self.source, self.path, *keys)
 
     @property
@@ -52,8 +53,7 @@ class CourseFile:
         return sum(part.minutes for part in self.course.part)
 
     def script(self, number: int) -> Path | None:
-        """The file of what is played in this part, counted from 0; None for a page.  Raises
-        BadInput."""
+        """Return the script file of a part, counted from 0, or None for a page. Raises BadInput."""
         name = self.course.part[number].play
         if not name:
             return None
@@ -66,14 +66,14 @@ class CourseFile:
             raise error.at(self.place("part", number, "play")) from None
 
     def title(self, number: int) -> str:
-        """Raises BadInput."""
+        """Return a part's title, or else that of its script. Raises BadInput."""
         script = self.script(number)
         return self.course.part[number].title or (scenarios.title(script) if script else "")
 
 
 @dataclass(frozen=True)
 class CoursePlace:
-    """A part of a course, counted from 0."""
+    """A position in a course: the part `number`, counted from 0."""
 
     file: CourseFile
     number: int = 0
@@ -88,7 +88,7 @@ class CoursePlace:
 
     @property
     def script(self) -> Path | None:
-        """The file of what is played here; None for a page."""
+        """The script file of this part, or None for a text page."""
         return self.file.script(self.number)
 
     @property
@@ -103,19 +103,18 @@ class CoursePlace:
 
     @property
     def began(self) -> int:
-        """After how many minutes it should begin."""
+        """The planned start of this part, in minutes."""
         return sum(part.minutes for part in self.file.course.part[: self.number])
 
 
 def load(path: Path) -> CourseFile:
-    """Reads a course, and looks whether everything in it is there.  Raises BadInput, with the
-    place."""
+    """Load a course and check that all its scripts exist. Raises BadInput, with the location."""
     source = text_of(path)
     found = CourseFile(path, source, read(source, path, Course))
     for number, part in enumerate(found.course.part):
         if bool(part.play) == bool(part.text):
             where = found.place("part", number)
-            raise BadInput("a part either plays something or has a text", where)
+            raise BadInput("a part needs exactly one of play and text", where)
         if part.text and not part.title:
             raise BadInput("a page of text needs a title", found.place("part", number))
         found.script(number)
@@ -123,20 +122,23 @@ def load(path: Path) -> CourseFile:
 
 
 def after(script: Path, place: CoursePlace | None) -> CoursePlace | None:
-    """What follows a scenario or comparison in its course.  Without one (`place` is None), what
-    follows it in the first course that has it, or among the scenarios of its protocol."""
+    """Return the part that follows a scenario or comparison in its course.
+
+    If `place` is None, use the first course that contains the script, or else its protocol's
+    scenarios.
+    """
     place = place or _somewhere(script)
     return place.following if place else None
 
 
 @cache
 def _somewhere(script: Path) -> CoursePlace | None:
-    """This is asked again after each step that follows the script."""
+    """Find a script's default course. Cached, because the screen asks after every step."""
     return next(_places(script), None) or _among_neighbours(script)
 
 
 def _among_neighbours(script: Path) -> CoursePlace | None:
-    """Its place among the scenarios of the same protocol, in the order of the menu."""
+    """Return a script's position among the scenarios of its protocol, in menu order."""
     names = {path: name for name, path in scenarios.files().items() if path.parent == script.parent}
     if script not in names:
         return None
@@ -153,7 +155,7 @@ def _protocol(script: Path) -> str:
 
 def _places(script: Path) -> Iterator[CoursePlace]:
     for path in courses.files().values():
-        with suppress(BadInput):  # whoever opens it is told what is wrong
+        with suppress(BadInput):  # the error is reported when the course is opened
             if re.search(rf'[/"]{re.escape(script.stem)}["\.]', text_of(path)):
                 file = load(path)
                 scripts = map(file.script, range(len(file.course.part)))

@@ -1,4 +1,4 @@
-"""Finds courses: the packaged ones by name, any other by its path."""
+"""Finds courses: installed ones by name, others by path."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ LESSONS = (
     "replication",
     "weak_consistency",
 )
-"""In the order in which lectures come to them; others follow."""
+"""The teaching order of the bundled courses. Unlisted ones come last."""
 
 
 def files() -> dict[str, Path]:
-    """Those that ship, or that other packages bring, each with its file."""
+    """Return the files of the bundled courses and those of other packages, by name."""
     others = {n: p for n, p in plugins.scripts().items() if scenarios.has(scenarios.PART, p)}
     ours = {path.stem: path for path in sorted(FOLDER.glob("*.toml"), key=_rank)}
     return ours | others
@@ -44,7 +44,7 @@ def _rank(path: Path) -> tuple[int, str]:
 
 
 def titles() -> dict[str, str]:
-    """The title of each, by its full name, without reading its file as TOML."""
+    """Return the title of each course by its full name, without parsing its TOML."""
     return {
         name if "/" in name else f"{FAMILY}{name}": scenarios.title(path)
         for name, path in files().items()
@@ -52,16 +52,14 @@ def titles() -> dict[str, str]:
 
 
 def exists(name: str) -> bool:
-    """Is it the full name of a course, or the path to a file of one?  Its short name may be that of
-    a protocol."""
+    """Check whether `name` is a course's full name or path. A short name may be a protocol's."""
     if name.lower().endswith(".toml"):
         return scenarios.has(scenarios.PART, Path(name))
     return "/" in name and name.removeprefix(FAMILY) in files()
 
 
 def find(name: str) -> Path:
-    """The file of a course, with or without its family, or the one at this path.  Raises
-    BadInput."""
+    """Return the file of a course, given by full name, short name or path. Raises BadInput."""
     if path := files().get(name.removeprefix(FAMILY)):
         return path
     if name.lower().endswith(".toml"):

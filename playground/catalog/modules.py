@@ -1,4 +1,4 @@
-"""The Python files of protocols.  Whatever one of them does wrong is told with its line."""
+"""Imports protocol files, and reports their errors with file and line."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from playground.text.errors import BadInput, Place
 ROOT = Path(__file__).parents[2]
 
 NEEDED = frozenset({"msgspec", "platformdirs", "playground", "rich", "textual", "tomli", "typer"})
-"""Packages that no file of a user may replace: parts of them are imported later."""
+"""Packages that a user's file must not shadow, because parts of them are imported later."""
 
 _STARTED = time()
 _refusal: ContextVar[str] = ContextVar("refusal", default="")
@@ -46,7 +46,7 @@ def confine_to(folder: Path) -> None:
 
 
 def imported(name: str) -> ModuleType:
-    """A packaged protocol, even if the user has a module or package called `protocols`, too."""
+    """Import a bundled protocol, even if the user has a module or package called `protocols`."""
     family = name.rpartition(".")[0]
     for parent in ("protocols", family):
         package, ours = importlib.import_module(parent), str(ROOT.joinpath(*parent.split(".")))
@@ -56,7 +56,7 @@ def imported(name: str) -> ModuleType:
 
 
 def from_package(protocol: str, module: str) -> ModuleType:
-    """What another package offers.  Whatever is wrong there is told, as of a file."""
+    """Import a protocol module from a package. Raises BadInput for any error in it."""
     try:
         return importlib.import_module(module)
     except (Exception, SystemExit) as error:
@@ -65,7 +65,7 @@ def from_package(protocol: str, module: str) -> ModuleType:
 
 
 class _Loader(SourceFileLoader):
-    """Of protocol files: remembers what it read, and leaves no bytecode, which could be stale."""
+    """Loads protocol files. It keeps the source, and writes no bytecode, which could go stale."""
 
     source: bytes | None = None
 
@@ -94,9 +94,11 @@ class _Beside:
 
 
 def from_file(path: Path, again: bool = True) -> ModuleType:
-    """Imported under its plain name: by that its known bugs and the files beside it import it, and
-    nodes of its classes are pickled.  What it imports from beside it is imported anew only if any
-    of these files has changed; the same holds for the file itself, if not `again`."""
+    """Import a protocol file under its plain name, which sibling files and pickle use to find it.
+
+    Modules from the same folder are imported anew only if any of them has changed. The same holds
+    for the file itself unless `again` is set.
+    """
     if advice := _refusal.get():
         raise BadInput(f"refusing to run the Python file {path.name}; {advice}")
     if not all(path.resolve().is_relative_to(folder) for folder in _confinement):
@@ -115,7 +117,7 @@ def from_file(path: Path, again: bool = True) -> ModuleType:
         return sys.modules[_name(path)]
     for name, file in ours.items():
         if file.parent != folder and (folder / file.name).is_file():
-            del sys.modules[name]  # a namesake from elsewhere
+            del sys.modules[name]  # a module of the same name from another folder
     return _imported(path)
 
 
@@ -148,7 +150,7 @@ def reloading(protocol: ModuleType) -> Iterator[None]:
 
 
 def _edited(module: ModuleType) -> bool:
-    """Whether the file of a packaged module was written since the playground started."""
+    """Check whether a packaged module's file has changed since the playground started."""
     file = getattr(module, "__file__", None)
     return file is not None and (not Path(file).exists() or Path(file).stat().st_mtime > _STARTED)
 
@@ -186,7 +188,7 @@ def _spec(path: Path) -> ModuleSpec:
 
 
 def _file(module: ModuleType) -> Path | None:
-    """Of a module that was imported from a protocol file."""
+    """Return the path of a module that was imported from a protocol file, or else None."""
     loader = getattr(module, "__loader__", None)
     return Path(loader.path).resolve() if isinstance(loader, _Loader) else None
 
@@ -200,21 +202,20 @@ def _changed(module: Any) -> bool:
 
 @lru_cache
 def sibling(module: ModuleType, ending: str) -> ModuleType | None:
-    """`<name>_wrong.py` or `<name>_traitor.py` beside a protocol; None if there is none."""
+    """Import `<name>_wrong.py` or `<name>_traitor.py` next to a protocol, or return None."""
     path = Path(str(module.__file__))
     path = path.with_name(path.stem + ending + ".py")
     if not path.is_file():
         return None
     if "." in module.__name__:
         return from_package(module.__name__, module.__name__ + ending)
-    sys.modules[module.__name__] = module  # of this one, even if the file has changed since
+    sys.modules[module.__name__] = module  # the sibling must import this version
     return _imported(path)
 
 
 @contextmanager
 def calling(module: ModuleType, function: str) -> Iterator[None]:
-    """While a function of the protocol runs: what it raises, unless it is BadInput, is a mistake in
-    the file, and becomes BadInput with its line."""
+    """Turn any exception from a protocol's function into BadInput, with the line that raised it."""
     try:
         yield
     except BadInput:

@@ -1,4 +1,4 @@
-"""What other packages offer, by entry points, told without importing them.
+"""Finds the protocols and scenarios of other packages by entry points, without importing them.
 
 playground.protocols   "family/name" = "module": a protocol module like those in `protocols/`
 playground.scenarios   family = "package": a folder with scenarios, comparisons and courses
@@ -15,7 +15,7 @@ PROTOCOLS, SCENARIOS = "playground.protocols", "playground.scenarios"
 
 
 def offered(group: str) -> dict[str, str]:
-    """The name of each entry point of this group, and what it points to."""
+    """Return the target of each entry point in a group, by name."""
     if not any(group in text for text in _entry_points()):
         return {}
     from importlib.metadata import entry_points
@@ -24,7 +24,7 @@ def offered(group: str) -> dict[str, str]:
 
 
 def scripts() -> dict[str, Path]:
-    """family/name of each scenario and comparison, and its file."""
+    """Return the script files of other packages, by family/name."""
     folders = ((family, file_of(package)) for family, package in offered(SCENARIOS).items())
     return {
         f"{family}/{path.stem}": path
@@ -35,7 +35,7 @@ def scripts() -> dict[str, Path]:
 
 
 def file_of(module: str) -> Path | None:
-    """The file of a module, or the folder of a package; None if it is somewhere else."""
+    """Return the file of a module or the folder of a package, or None if it is not on disk."""
     top, *rest = module.split(".")
     try:
         spec = find_spec(top)  # imports nothing, and knows editable installs, unlike sys.path
@@ -50,8 +50,9 @@ def file_of(module: str) -> Path | None:
 
 
 def _entry_points() -> Iterator[str]:
-    """What packages say that they offer, to whomever.  Nearly always a glance at it is enough;
-    importlib.metadata would take longer than all the rest of `playground list`."""
+    """Yield the text of every entry_points.txt, for a quick check. importlib.metadata would take
+    longer than the rest of `playground list`.
+    """
     for folder in sys.path:
         for file in Path(folder).glob("*-info/entry_points.txt"):
             yield file.read_text(encoding="utf-8", errors="replace")

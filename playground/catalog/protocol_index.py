@@ -1,4 +1,4 @@
-"""What protocols there are, told without importing any: for lists and completions."""
+"""Lists protocols without importing them, for menus and completion."""
 
 from __future__ import annotations
 
@@ -15,13 +15,12 @@ PROTOCOLS = ROOT / "protocols"
 
 
 def names() -> list[str]:
-    """Every protocol that there is, as family/name."""
+    """Return the name of every protocol, as family/name."""
     return sorted({*packaged(), *offered()})
 
 
 def in_order() -> list[str]:
-    """The same in the order of lessons: that in which the docstring of a family names them.  Those
-    that it does not name come last."""
+    """Return the names in teaching order: as each family's docstring lists them, then the rest."""
     return sorted(names(), key=_lesson)
 
 
@@ -38,12 +37,12 @@ def _words_of(family: str) -> tuple[str, ...]:
 
 
 def known(name: str) -> bool:
-    """Is it the name of a protocol, in full or without its family?"""
+    """Check whether `name` is a protocol's name, with or without its family."""
     return any(name in (full, full.split("/")[-1]) for full in names())
 
 
 def titles() -> dict[str, str]:
-    """The promise of each protocol: the first line of its file."""
+    """Return the title of each protocol: the first line of its docstring."""
     files = dict(packaged())
     for name, module in offered().items():
         if (path := plugins.file_of(module)) is not None:
@@ -52,21 +51,20 @@ def titles() -> dict[str, str]:
 
 
 def first_line(path: Path) -> str:
-    """The first line of a module's docstring."""
+    """Return the first line of a module's docstring."""
     match = re.match(r'\s*(?:#.*\n)*\s*[rR]?"""\s*(.*)', text_or_nothing(path))
     return match.group(1).removesuffix('"""').strip() if match else path.stem
 
 
 def mentioning(words: str) -> list[str]:
-    """The packaged protocols whose pages say this: who looks for FLP or 2PC means something,
-    although nothing is called so."""
+    """Return the bundled protocols whose docstrings mention a term, such as FLP or 2PC."""
     wanted = " ".join(words.lower().split())
     return [name for name, page in _pages() if wanted in page]
 
 
 @cache
 def _pages() -> tuple[tuple[str, str], ...]:
-    """The docstring of each."""
+    """Return each bundled protocol's name and normalised docstring."""
     found = []
     for name, path in sorted(packaged().items()):
         parts = path.read_text(encoding="utf-8").lower().split('"""', 2)
@@ -76,12 +74,12 @@ def _pages() -> tuple[tuple[str, str], ...]:
 
 @cache
 def packaged() -> Mapping[str, Path]:
-    """family/name of each file in protocols/, but for siblings such as paxos_wrong."""
+    """Return the files in protocols/ by family/name, except siblings such as paxos_wrong."""
     found = {f"{path.parts[-2]}/{path.stem}": path for path in PROTOCOLS.glob("*/[!_]*.py")}
     siblings = {f"{name}{end}" for name in found for end in ("_wrong", "_traitor")}
     return {name: found[name] for name in sorted(found.keys() - siblings)}
 
 
 def offered() -> dict[str, str]:
-    """family/name of each protocol of another package, and its module."""
+    """Return the protocol modules of other packages, by family/name."""
     return plugins.offered(plugins.PROTOCOLS)

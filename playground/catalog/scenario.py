@@ -1,4 +1,4 @@
-"""Scenario files: a protocol's set-up, its model and a script, as data that runs nothing."""
+"""The format of scenario files: a protocol's set-up, its model and a script, as pure data."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from playground.text.numbers import fraction
 from playground.values import Record, text
 
 Span = int | float | str
-"""A span of time, or a rate; a text such as "1/3" where no decimal is exact."""
+"""A duration or a rate. A string such as "1/3" gives an exact fraction."""
 
 Count = Annotated[int, msgspec.Meta(ge=0)]
 
@@ -29,23 +29,21 @@ class Question(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     question: str
     choices: Annotated[list[str], msgspec.Meta(min_length=1)]
     answer: str
-    proof: Annotated[str, msgspec.Meta(description="the line of an earlier step that shows it")] = (
-        ""
-    )
+    proof: Annotated[str, msgspec.Meta(description="an earlier command that shows the answer")] = ""
 
 
 class ScenarioStep(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """What is said, what is done, and what must be true then."""
+    """One step of a script: its narration, commands and expectations."""
 
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")] = ""
     do: Annotated[list[str], msgspec.Meta(description="lines of the notation")] = []
     expect: dict[str, Any] = {}
     ask: Question | None = None
-    notes: Annotated[str, msgspec.Meta(description="for the lecturer alone")] = ""
+    notes: Annotated[str, msgspec.Meta(description="private notes for the lecturer")] = ""
 
 
 class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """What the theory assumes; what is left out is as the protocol says."""
+    """Overrides of the protocol's model. Omitted keys keep the protocol's values."""
 
     timing: Timing | None = None
     links: list[Link] | None = None
@@ -61,14 +59,14 @@ class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True
     provides: list[Assumption] | None = None
 
     def over(self, default: Model) -> Model:
-        """The model of the protocol, but for what is said otherwise."""
+        """Return the model with these overrides applied."""
         said = {name: getattr(self, name) for name in self.__struct_fields__}
         changes = {k: _exact(k, v) for k, v in said.items() if v is not None}
         return replace(default, **changes)
 
 
 def assumptions_of(model: Model) -> Assumptions:
-    """What a model says, as far as a scenario can say it."""
+    """Return the parts of a model that a scenario can express."""
     said = {name: getattr(model, name) for name in Assumptions.__struct_fields__}
     said["provides"] = model.provides or None
     spans = {k: text(v) for k, v in said.items() if isinstance(v, Instant)}
@@ -76,7 +74,7 @@ def assumptions_of(model: Model) -> Assumptions:
 
 
 def _exact(name: str, said: Any) -> Any:
-    """A value of the file as the model holds it."""
+    """Convert a value from the file to the type that Model uses."""
     if name in ("links", "gives_up", "provides"):
         return tuple(said)
     if name not in ("delay", "drift"):
@@ -88,14 +86,14 @@ def _exact(name: str, said: Any) -> Any:
 
 
 class Challenge(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
-    """What whoever plays on from the end of the script is to bring about."""
+    """A goal for the user to reach, starting from the end of the script."""
 
-    goal: Annotated[str, msgspec.Meta(description="a search that finds it, with what may go wrong")]
-    par: Annotated[int, msgspec.Meta(ge=0, description="moves of a shortest solution")]
+    goal: Annotated[str, msgspec.Meta(description="a search command, with the allowed faults")]
+    par: Annotated[int, msgspec.Meta(ge=0, description="moves in a shortest solution")]
 
 
 class Exercise(msgspec.Struct, forbid_unknown_fields=True):
-    """Something that the screen waits for the user to do, after the script."""
+    """An action that the screen prompts the user to perform after the script."""
 
     action: Literal["deliver", "drop", "duplicate", "forge", "cut", "undo"]
     say: Annotated[str, msgspec.Meta(description="narration, in Markdown")]
@@ -105,27 +103,29 @@ class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     title: str
     protocol: str
     lesson: str = ""
-    seeds: Annotated[list[str], msgspec.Meta(description="lines of the lecture decks")] = []
+    seeds: Annotated[
+        list[str], msgspec.Meta(description="source references; not used in play")
+    ] = []
     setup: Annotated[dict[str, Any], msgspec.Meta(description="arguments of setup()")] = {}
     model: Assumptions = msgspec.field(default_factory=Assumptions)
     step: list[ScenarioStep] = []
     start: Annotated[int, msgspec.Meta(ge=0, description="the screen opens after this step")] = 0
-    end: Annotated[dict[str, Any], msgspec.Meta(description="what must be true at the end")] = {}
+    end: Annotated[dict[str, Any], msgspec.Meta(description="expectations at the end")] = {}
     challenge: Challenge | None = None
-    solves: Annotated[str, msgspec.Meta(description="the challenge that this was saved in")] = ""
+    solves: Annotated[str, msgspec.Meta(description="the challenge that this run attempts")] = ""
     recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
     exercise: list[Exercise] = []
 
 
 class ScenarioFile(Record):
-    """A scenario and the text that it was read from."""
+    """A scenario with its path and source."""
 
     path: Path
     source: str
     scenario: Scenario
 
     def place(self, *path: str | int) -> Place:
-        """Where the thing of this path stands: place("step", 2, "do", 0)."""
+        """Return the location of a key path, as in place("step", 2, "do", 0)."""
         return place(self.source, self.path, *path)
 
     @property
@@ -142,23 +142,23 @@ class ScenarioFile(Record):
 
 
 def load(path: Path) -> ScenarioFile:
-    """Reads and validates a file.  Raises BadInput, with the place."""
+    """Load and validate a scenario file. Raises BadInput, with the location."""
     return parse(text_of(path), path)
 
 
 def parse(source: str, path: Path) -> ScenarioFile:
-    """Like `load`, of a text that stands, or would stand, at `path`."""
+    """Parse and validate a scenario's source. Errors are located in `path`."""
     return ScenarioFile(path, source, read(source, path, Scenario))
 
 
 def schema() -> dict[str, Any]:
-    """The JSON schema of scenario files, for editors."""
+    """Return the JSON schema of scenario files, for editors."""
     return msgspec.json.schema(Scenario)
 
 
 def dump(scenario: Scenario) -> str:
     """Return the scenario as TOML. Every step has a `say` key, ready to be filled in."""
-    import tomli_w  # only who saves waits for it
+    import tomli_w  # imported late: only saving needs it
 
     table = msgspec.to_builtins(scenario)
     if scenario.step:

@@ -1,4 +1,4 @@
-"""Finds scenario files: the packaged ones by name, any other by its path."""
+"""Finds scenario files: installed ones by name, others by path."""
 
 from __future__ import annotations
 
@@ -16,23 +16,25 @@ PART = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
 """Only comparisons have lanes, and only courses have parts."""
 
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
-"""The folders of what is no scenario, and of those that somebody has to end."""
+"""The folders of comparisons, courses and challenges."""
 
 
 def names() -> list[str]:
-    """Every scenario that ships, or that another package brings, as family/lesson."""
+    """Return the names of the bundled scenarios and those of other packages, as family/lesson."""
     return [*files()]
 
 
 def files() -> dict[str, Path]:
-    """Each with its file.  Comparisons and courses are no scenarios, and challenges have no end."""
+    """Return the file of each scenario by name, without comparisons, courses and bundled
+    challenges.
+    """
     ours = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
     told = (path for path in ours if path.parent.name != CHALLENGES)
     return dict(sorted((_named_by(told) | shared()).items()))
 
 
 def challenges() -> dict[str, Path]:
-    """Each with its file."""
+    """Return the file of each bundled challenge, by name."""
     return _named_by(sorted((ROOT / CHALLENGES).glob("*.toml")))
 
 
@@ -46,7 +48,7 @@ def _named_by(paths: Iterable[Path]) -> dict[str, Path]:
 
 
 def shared() -> dict[str, Path]:
-    """Those that other packages bring."""
+    """Return the scenario files of other packages, by name."""
     found = plugins.scripts().items()
     return {name: path for name, path in found if not has(LANE, path) and not has(PART, path)}
 
@@ -56,23 +58,22 @@ def _is_family(folder: Path) -> bool:
 
 
 def has(table: re.Pattern[str], path: Path) -> bool:
-    """Does the file have such tables, by which its kind is known?"""
+    """Check whether a file contains a pattern, such as the header that identifies its kind."""
     return bool(table.search(text_or_nothing(path)))
 
 
 def titles() -> dict[str, str]:
-    """The title of each packaged scenario, without reading its file as TOML."""
+    """Return the title of each installed scenario, without parsing its TOML."""
     return {name: title(path) for name, path in files().items()}
 
 
 def exists(name: str) -> bool:
-    """Is there a packaged scenario of this name, or a file at this path?"""
+    """Check whether `name` is an installed scenario or a .toml path."""
     return name.lower().endswith(".toml") or bool(_named(name)) or _brought(name) is not None
 
 
 def find(name: str) -> Path:
-    """The file of a packaged scenario (family/lesson, or lesson alone), or the one at this path.
-    Raises BadInput."""
+    """Return the file of a scenario, given as family/lesson, lesson or a path. Raises BadInput."""
     if name.lower().endswith(".toml"):
         path = Path(name)
         if not path.is_file():
@@ -89,14 +90,15 @@ def find(name: str) -> Path:
 
 
 def _brought(name: str) -> Path | None:
-    """The file of another package that is called so, in full or without its family."""
+    """Return another package's scenario with this full or short name, or None."""
     found = (path for full, path in shared().items() if name in (full, full.split("/")[1]))
     return next(found, None)
 
 
 def _named(name: str) -> list[str]:
-    """The full names.  Who opens one need not wait until all are listed; only where there is a file
-    it is asked whether its name has the same capitals."""
+    """Return the full names that match, without listing every scenario. The match is case-sensitive
+    on any file system.
+    """
     family, _, lesson = name.rpartition("/")
     files = [f / f"{lesson}.toml" for f in ROOT.iterdir() if _is_family(f)]
     return [
@@ -107,7 +109,7 @@ def _named(name: str) -> list[str]:
 
 
 def title(path: Path) -> str:
-    """The title in a file, which is not read as TOML."""
+    """Return a file's title without parsing its TOML."""
     found = re.search(
         r"""^title\s*=\s*(?:"(.*)"|'(.*)')\s*$""", text_or_nothing(path), re.MULTILINE
     )

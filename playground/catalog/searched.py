@@ -13,7 +13,7 @@ FILE = PROTOCOLS / "searched.toml"
 
 
 class Covered(Record):
-    """With these options of `playground search` nothing breaks in so many states."""
+    """Options of `playground search` that find no violation, and the number of states explored."""
 
     options: str
     states: int
@@ -21,6 +21,6 @@ class Covered(Record):
 
 @cache
 def searched() -> Mapping[str, Covered]:
-    """By the name of the protocol."""
+    """Return the recorded search of each protocol, by name."""
     told = tomllib.loads(FILE.read_text(encoding="utf-8")) if FILE.is_file() else {}
     return {name: Covered(**row) for name, row in told.items()}

@@ -22,13 +22,13 @@ ITERATING = frozenset(
 
 
 def in_order(value: Any) -> Any:
-    """An equal set with a fixed order; any other value unchanged."""
+    """Return a set as an equal set with a fixed order, and any other value unchanged."""
     kind = type(value)
     return FixedSet(value) if kind is frozenset or kind is set else value
 
 
 def with_ordered_sets(tree: ast.Module) -> ast.Module:
-    """Rewrites the tree in place.  Line numbers stay the same."""
+    """Wrap every iterated expression in `in_order`, in place and keeping line numbers."""
     for node in list(ast.walk(tree)):
         match node:
             case ast.For() | ast.comprehension():
@@ -41,7 +41,9 @@ def with_ordered_sets(tree: ast.Module) -> ast.Module:
 
 
 def _iterates(function: str, call: ast.Call) -> bool:
-    """`max(a, b)` returns one of its arguments, which must stay the object that it is."""
+    """Check whether a call iterates over its arguments. `max(a, b)` does not: it returns one of
+    them.
+    """
     return function in ITERATING and not (function in ("max", "min") and len(call.args) > 1)
 
 

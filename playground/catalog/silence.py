@@ -1,4 +1,4 @@
-"""Strategies of traitors that say less than they should: nothing at all, or nothing to some."""
+"""The built-in Byzantine strategies: silence towards all nodes, or towards some."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from playground.protocol.roles import outspoken
 
 @lru_cache
 def silent(role: Any) -> type[Role]:
-    """The strategy of a node that reacts to nothing."""
+    """Return a subclass of `role` that ignores every event."""
 
     def nothing(self: Role) -> None:
-        """It does not stir."""
+        """Do nothing."""
 
     own = {"start": nothing, "recover": nothing, "__reduce__": _made_by(silent, role)}
     mute: type[Role] = type("Silent", (role,), own)
@@ -25,7 +25,7 @@ def silent(role: Any) -> type[Role]:
 
 @lru_cache
 def silent_to(role: Any, pids: frozenset[Pid]) -> type[Role]:
-    """The strategy of a node that sends these nothing any more, and goes on by `role`."""
+    """Return a subclass of `role` that sends nothing to `pids` and otherwise behaves the same."""
     if role._ignores:
         plain: Any = outspoken(role)
         return silent_to(plain, pids | role._ignores)
@@ -34,7 +34,7 @@ def silent_to(role: Any, pids: frozenset[Pid]) -> type[Role]:
 
 
 def _made_by(strategy: Callable[..., type[Role]], *given: Any) -> Callable[[Role], tuple[Any, ...]]:
-    """How a node of this class is copied or pickled: no module knows the class by its name."""
+    """Return a `__reduce__` method for a generated class, which pickle can't find by name."""
     return lambda node: (_made_again, (strategy, given, vars(node)))
 
 
@@ -42,5 +42,5 @@ def _made_again(
     strategy: Callable[..., type[Role]], given: tuple[Any, ...], fields: dict[str, Any]
 ) -> Role:
     node: Role = object.__new__(strategy(*given))
-    node.__setstate__(fields)  # in their order, on which the hash depends
+    node.__setstate__(fields)  # keeps their order, on which the hash depends
     return node

@@ -5,12 +5,12 @@ import sys
 
 
 def main() -> None:
-    """What the command `playground` runs."""
-    gc.disable()  # what the imports make is there to stay
+    """Run the `playground` command and exit with its status."""
+    gc.disable()  # imports create no garbage, so collecting would only slow start-up
     try:
         from playground.cli.run import run
 
         status = run(sys.argv[1:])
-    except KeyboardInterrupt:  # before there was anything to interrupt
+    except KeyboardInterrupt:  # during the imports, before run() can handle it
         status = 130
     sys.exit(status)

@@ -1,4 +1,4 @@
-"""The commands together, as a Typer program.
+"""The Typer application that combines all commands.
 
 A command returns its exit status, or None for 0.
 """
@@ -22,22 +22,22 @@ from playground.text.errors import BadInput, nearest
 
 
 class Interrupted(Exception):
-    """A KeyboardInterrupt: Typer would make an error of its own of it."""
+    """Carries a KeyboardInterrupt past Typer, which would replace it with its own error."""
 
 
 class OutputClosed(Exception):
-    """A BrokenPipeError: Typer would end the process."""
+    """Carries a BrokenPipeError past Typer, which would exit the process."""
 
 
 class PlaygroundCommand(TyperCommand):
-    """One whose usage names what it needs without braces, as man pages do."""
+    """A command whose usage line shows required arguments without braces, as man pages do."""
 
     def collect_usage_pieces(self, ctx: Any) -> list[str]:
         return [piece.strip("{}") for piece in super().collect_usage_pieces(ctx)]
 
 
 class Opening(PlaygroundCommand):
-    """What a name without a command does; its usage has no word for it either."""
+    """The hidden default command, which opens a name. Its usage line has no command word."""
 
     def make_context(self, info_name: Any, args: Any, parent: Any = None, **extra: Any) -> Any:
         return super().make_context("", args, parent, **extra)
@@ -48,17 +48,17 @@ class Opening(PlaygroundCommand):
 
 
 class CommandGroup(TyperGroup):
-    """Also takes the name of a scenario or protocol where a command may stand."""
+    """A command group that also accepts a scenario or protocol name in place of a command."""
 
     def resolve_command(self, ctx: Any, args: list[str]) -> Any:
         if args[0] in self.commands or args[0].startswith("-"):
             return super().resolve_command(ctx, args)
         if args[0] == "help":
             of = " ".join(["playground", *args[1:2], "--help"])
-            raise BadInput(f"there is no command 'help'; try {of}")
+            raise BadInput(f"unknown command 'help'; try {of}")
         near = nearest(args[0], [name for name, c in self.commands.items() if not c.hidden])
         if near and not names.known(args[0]):
-            raise BadInput(f"there is no command {args[0]!r}; did you mean {near}?")
+            raise BadInput(f"unknown command {args[0]!r}; did you mean {near}?")
         return "open", self.commands["open"], args
 
     def shell_complete(self, ctx: Any, incomplete: str) -> list[CompletionItem]:
@@ -98,11 +98,11 @@ def playground(
         bool, typer.Option("--version", help="Print the version.", callback=version, is_eager=True)
     ] = False,
 ) -> int:
-    """Take distributed protocols apart, message by message.
+    """Step through distributed protocols, one message at a time.
 
-    With the name of a scenario, protocol, comparison or course, this opens it on the screen;
-    without a name, it opens the menu. Where there is no terminal, it is played as plain text.
-    A protocol takes sizes, options and known bugs: playground raft --set n=5.
+    Give the name of a scenario, protocol, comparison or course to open it, or no name to open the
+    menu. Without a terminal, the run is printed as plain text. Use --set for a protocol's sizes,
+    options and known bugs: playground raft --set n=5.
     """
     ctx.obj = resume
     if ctx.invoked_subcommand:
@@ -115,13 +115,13 @@ def playground(
 
 
 def app(used: Container[str]) -> typer.Typer:
-    """The program; only the commands that are used are imported."""
+    """Build the Typer application, importing only the commands in `used`."""
     made = typer.Typer(
         cls=CommandGroup,
         invoke_without_command=True,
         context_settings={"help_option_names": ["-h", "--help"]},
         subcommand_metavar="[SCENARIO | PROTOCOL | COMMAND [ARGS]...]",
-        rich_markup_mode=None,  # plain help: half the time, and a screen reader can read it
+        rich_markup_mode=None,  # plain help is twice as fast and suits screen readers
         pretty_exceptions_enable=False,
     )
     made.callback()(playground)
@@ -137,12 +137,14 @@ def app(used: Container[str]) -> typer.Typer:
 
 
 def _unused() -> None:
-    """Stands for a command that this process does not use."""
+    """Placeholder for a command that this process does not import."""
 
 
 def main(arguments: list[str]) -> int:
-    """Carries out a command line; returns its exit status.  Raises BadInput for one that can't be
-    understood, and whatever the command raises."""
+    """Execute a command line and return its exit status.
+
+    Raises BadInput for a usage error. Exceptions from the command propagate.
+    """
     program = typer.main.get_command(app(_used(arguments)))
     try:
         status = program.main(arguments, prog_name="playground", standalone_mode=False)
@@ -157,8 +159,7 @@ def main(arguments: list[str]) -> int:
 
 def _used(arguments: list[str]) -> Container[str]:
     if COMPLETING in os.environ:
-        # Typer would have Rich render the titles: each press of the tab key would wait for it, and
-        # get them wrapped.
+        # Typer would render the titles with Rich, which slows down every completion and wraps them.
         sys.modules["rich"] = None  # type: ignore[assignment]
         return COMMANDS
     words = (argument for argument in arguments if not argument.startswith("-"))
@@ -166,7 +167,7 @@ def _used(arguments: list[str]) -> Container[str]:
 
 
 def _usage(bad: typer.TyperException) -> str:
-    """ "No such option: --sed" and where to look."""
+    """Turn a Typer usage error into one sentence that points to --help."""
     ctx = getattr(bad, "ctx", None)
     said = bad.format_message().rstrip(".")
     for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):

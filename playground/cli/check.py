@@ -15,15 +15,15 @@ from playground.text.errors import BadInput
 Files = Annotated[
     list[str],
     typer.Argument(
-        metavar="FILE...", help="Files (.toml), or names.", autocompletion=names.scenario
+        metavar="FILE...", help="Names or files (.toml).", autocompletion=names.scenario
     ),
 ]
 
 
 def command(file: Files) -> int:
-    """Validate scenarios, comparisons and courses without playing them: form, names and notation.
+    """Validate the structure, names and notation of scenarios, comparisons and courses.
 
-    Exits with 0 if all are fine, and with 2 if not.
+    Nothing is played. Exits with 0 if all files are valid, and with 2 otherwise.
     """
     status = 0
     for name in file:
@@ -32,12 +32,12 @@ def command(file: Files) -> int:
         except BadInput as bad:
             status = error(str(bad), 2)
         else:
-            say(f"{name}: fine")
+            say(f"{name}: valid")
     return status
 
 
 def _validate(name: str) -> None:
-    """Raises BadInput, with the place."""
+    """Raise BadInput, with the location, if the file is invalid."""
     if courses.exists(name):
         course.load(courses.find(name))
         return

@@ -45,7 +45,7 @@ Script = Annotated[
 def command(lane: Lanes = None, script: Script = "", as_json: JSON = False) -> int:
     """Play one script on several protocols, and report at each step where they differ.
 
-    Exits with 0 if all expectations are met, with 1 if some are not, and with 2 on bad input.
+    Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     from playground.catalog.comparisons import find
     from playground.side_by_side.compare import SideBySide
@@ -62,17 +62,17 @@ def command(lane: Lanes = None, script: Script = "", as_json: JSON = False) -> i
 
 
 def _with_script(words: list[str]) -> list[str]:
-    """The first word is the comparison that is played."""
+    """Check that the first argument names a comparison, and return the arguments."""
     if not words:
-        raise BadInput("name a comparison, as in playground compare cap_tour")
+        raise BadInput("missing comparison name; try playground compare cap_tour")
     if protocol_index.known(words[0]):
         tried = f"playground compare {' '.join(words)} --script px_happy"
-        raise BadInput(f"there is no script to play; try {tried}")
+        raise BadInput(f"comparing protocols needs a script; try {tried}")
     return words
 
 
 def tell(side_by_side: SideBySide) -> int:
-    """Plays a comparison as plain text; returns the exit status."""
+    """Print a comparison as plain text and return the exit status."""
     from playground.cli.narrate import expectation
 
     comparison = side_by_side.comparison
@@ -109,7 +109,7 @@ def _tell_row(row: ComparisonRow, steps: list[ComparisonStep]) -> None:
     say(f"Step {row.number} of {len(steps)}. {told[0]}", "bold")
     for paragraph in told[1:]:
         say(paragraph, "bold")
-    views = row.views if row.differs else {"They are alike": next(iter(row.views.values()))}
+    views = row.views if row.differs else {"All protocols": next(iter(row.views.values()))}
     for name, view in views.items():
         say(f"{name}: {view}.", indent=2, hang=2)
         for line in _served(view.partition_status, named=row.differs):
@@ -117,8 +117,11 @@ def _tell_row(row: ComparisonRow, steps: list[ComparisonStep]) -> None:
 
 
 def _served(partition_status: PartitionStatus, named: bool) -> Iterator[str]:
-    """Each side: is it served, and who was told wrong?  Sides of lanes that are alike are not the
-    same nodes, so they are not named."""
+    """Yield a line for each side of the partition: its availability and its inconsistent clients.
+
+    Nodes are named only if `named` is set, because protocols that behave alike may name their nodes
+    differently.
+    """
     for status in partition_status.totals:
         wrong = [
             c.who
@@ -132,8 +135,9 @@ def _served(partition_status: PartitionStatus, named: bool) -> Iterator[str]:
 
 
 def _tell_phases(rows: list[ComparisonRow]) -> None:
-    """Who was served and told right before, during and after the cuts, if there were any; and do
-    all read the same in the end?"""
+    """Print availability and consistency before, during and after each partition, and whether the
+    last reads agree.
+    """
     from playground.side_by_side.partition_status import phases
 
     tables: dict[tuple[str, ...], list[list[str]]] = {}
@@ -153,7 +157,7 @@ def _yes(holds: bool | None) -> str:
 
 
 def result(script: str, side_by_side: SideBySide, until: int | None = None) -> dict[str, Any]:
-    """The runs, or their first `until` steps, as one JSON object."""
+    """Return the runs, or their first `until` steps, as one JSON object."""
     steps = [_row(row) for row in islice(side_by_side.play(), until)]
     ended = side_by_side.end() if side_by_side.done == side_by_side.total else []
     end = [{"lane": name, **_expectation(e)} for name, e in ended]

@@ -25,8 +25,10 @@ def command(
         bool, typer.Option("--text", help="Print as plain text, even on a terminal.")
     ] = False,
 ) -> int:
-    """Follow a course on the screen or, without a terminal, as plain text; without a name, list the
-    courses."""
+    """Follow a course. Without a name, list the courses.
+
+    Without a terminal, the course is printed as plain text.
+    """
     if not name:
         _list()
         return 0
@@ -44,7 +46,7 @@ def _list() -> None:
 
 
 def tell(name: str) -> int:
-    """All of it as plain text; returns the exit status.  Raises BadInput."""
+    """Print a whole course as plain text and return the exit status. Raises BadInput."""
     from playground.catalog.course import load
 
     file = load(courses.find(name))

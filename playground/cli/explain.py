@@ -19,7 +19,7 @@ Protocol = Annotated[
 
 
 def command(protocol: Protocol, as_json: JSON = False) -> None:
-    """Show the page of a protocol: promise, model, messages, properties, costs, bugs and code."""
+    """Describe a protocol: its guarantees, model, messages, properties, costs, bugs and code."""
     from playground.catalog.catalog import load
     from playground.explain.page import page
     from playground.explain.page_text import markdown

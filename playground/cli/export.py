@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Exported:
-    """What is to be exported: a scenario up to a step of its script, or a comparison."""
+    """The subject of an export: a scenario or comparison, optionally up to a given step."""
 
     name: str
     until: int | None = None
@@ -37,7 +37,7 @@ class Exported:
 
     @cached_property
     def playback(self) -> Playback:
-        """At its end.  Raises BadInput."""
+        """The scenario's playback, played up to `until` or to its end. Raises BadInput."""
         if self.compared:
             raise BadInput(f"{self.name} is a comparison; export it as svg, text or json")
         playback = opened(self.name)
@@ -50,14 +50,14 @@ class Exported:
         return self.playback.scenario.title
 
     def sessions(self) -> dict[str, Session]:
-        """Each with its title; a comparison has one for each column."""
+        """Return the sessions by title: one for a scenario, one per column for a comparison."""
         if not self.compared:
             return {self.title: self.playback.session}
         return dict(self.lanes.sessions)
 
     @cached_property
     def lanes(self) -> SideBySide:
-        """The comparison, as far as it is wanted."""
+        """The comparison, played up to `until` or to its end."""
         side_by_side = self.side_by_side()
         for _ in islice(side_by_side.play(), self.until):
             pass
@@ -65,7 +65,7 @@ class Exported:
 
     @property
     def compared(self) -> bool:
-        """Is it a comparison?"""
+        """Whether the name refers to a comparison."""
         return comparisons.exists(self.name)
 
     def side_by_side(self) -> SideBySide:
@@ -75,7 +75,7 @@ class Exported:
 
 
 def as_json(wanted: Exported) -> str:
-    """The object that `playground play --json`, or `compare --json`, prints."""
+    """Return the JSON that `playground play --json` or `compare --json` prints."""
     import json
 
     from playground.cli import compare
@@ -88,8 +88,9 @@ def as_json(wanted: Exported) -> str:
 
 
 def as_text(wanted: Exported) -> str:
-    """The space-time diagram, as it stands on the screen; below those of a comparison what they
-    have come to."""
+    """Return the space-time diagram as text. A comparison gets one per protocol and a verdict
+    table.
+    """
     from playground.exports.drawing import as_text
     from playground.text.styled_text import visible
 
@@ -100,7 +101,7 @@ def as_text(wanted: Exported) -> str:
 
 
 def _verdicts(lanes: SideBySide) -> str:
-    """A line for each verdict, with a column for each lane."""
+    """Format the verdict table, with a row per verdict and a column per protocol."""
     from playground.side_by_side.verdict_table import verdict_table
     from playground.text.styled_text import pad, plain, visible, width
 
@@ -114,53 +115,56 @@ def _verdicts(lanes: SideBySide) -> str:
 
 
 def as_svg(wanted: Exported) -> str:
-    """The space-time diagram, with slanting arrows."""
+    """Return the space-time diagram as SVG."""
     from playground.exports.drawing import below_each_other
 
     return below_each_other(wanted.sessions())
 
 
 def as_mermaid(wanted: Exported) -> str:
-    """A sequence diagram, for GitHub and wikis."""
+    """Return a Mermaid sequence diagram, for GitHub and wikis."""
     from playground.exports.mermaid import as_mermaid
 
     return as_mermaid(wanted.playback.session, wanted.title)
 
 
 def as_shiviz(wanted: Exported) -> str:
-    """A log with vector clocks, for ShiViz."""
+    """Return a log with vector clocks, for ShiViz."""
     from playground.exports.shiviz import as_shiviz
 
     return as_shiviz(wanted.playback.session)
 
 
 def as_cast(wanted: Exported) -> str:
-    """A recording of narration and diagram, for asciinema."""
+    """Return an asciinema recording of the narration and the diagram."""
     from playground.exports.cast import as_cast
 
     return as_cast(opened(wanted.name), wanted.until)
 
 
 def as_itf(wanted: Exported) -> str:
-    """All states, in the trace format of Apalache and Quint."""
+    """Return all states in ITF, the trace format of Apalache and Quint."""
     from playground.exports.states import as_itf
 
     return as_itf(wanted.playback.session, wanted.title)
 
 
 def as_tla(wanted: Exported) -> str:
-    """All states, as a TLA+ module, which has to be called as its file."""
+    """Return all states as a TLA+ module, named after the output file as TLA+ requires."""
     from playground.exports.states import as_tla
 
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
     if wanted.output and name != stem:
-        error(f"TLA+ tools need a file named as its module; rename it to {name}.tla", 0)
+        error(
+            f"TLA+ needs the file name to match the module; rename it to {name}.tla",
+            0,
+        )
     return as_tla(wanted.playback.session, name)
 
 
 def as_jepsen(wanted: Exported) -> str:
-    """The reads and writes, as a history of Jepsen."""
+    """Return the reads and writes as a Jepsen history."""
     from playground.exports.operations import as_jepsen
 
     return as_jepsen(wanted.playback.session)
@@ -206,14 +210,14 @@ def command(
         bool, typer.Option("--force", help="Let -o replace a file that is not an export.")
     ] = False,
 ) -> None:
-    """Write the run of a scenario as a picture, a recording, or a trace for other tools."""
+    """Export a scenario's run as a diagram, a recording, or a trace for other tools."""
     if to not in FORMATS:
         raise BadInput(unknown("format", to, FORMATS))
     until = until and min(until, sys.maxsize)
     written = FORMATS[to](Exported(scenario, until, output))
     if output is None:
         if not is_terminal() and (reconfigure := getattr(sys.stdout, "reconfigure", None)):
-            reconfigure(encoding="utf-8")  # which these formats want, whatever the locale
+            reconfigure(encoding="utf-8")  # these formats require UTF-8 in any locale
         print(written, end="")
         return
     if not force:

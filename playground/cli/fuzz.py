@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from playground.session_search.fuzz.result import FuzzResult
 
 DEFAULT_JOBS = 8
-"""Processes that are started without --jobs, at most: each has a cache of its own."""
+"""The maximum number of processes without --jobs. It is limited because each has its own cache."""
 
 Asks = Annotated[
     list[str] | None,
@@ -34,14 +34,16 @@ Asks = Annotated[
     ),
 ]
 Steps = Annotated[int | None, typer.Option(min=1, metavar="N", help="Stop after about N steps.")]
-Seed = Annotated[int, typer.Option(min=0, metavar="N", help="The same seed gives the same runs.")]
+Seed = Annotated[
+    int, typer.Option(min=0, metavar="N", help="Random seed. The same seed gives the same runs.")
+]
 Jobs = Annotated[
     int | None,
     typer.Option(
         min=1,
         max=256,
         metavar="N",
-        help=f"Processes. By default one per core, up to {DEFAULT_JOBS}.",
+        help=f"Number of processes. By default one per core, up to {DEFAULT_JOBS}.",
     ),
 ]
 
@@ -63,8 +65,8 @@ def command(
 ) -> int:
     """Look for safety and liveness bugs in random runs with every fault that the model allows.
 
-    A failing run is shrunk and confirmed by replay. Exits with 0 if nothing breaks, with 1 if
-    something does, and with 2 on bad input or if a handler raises an exception.
+    A failing run is shrunk and confirmed by replay. Exits with 0 if no violation is found, with 1
+    if one is, and with 2 on bad input or if a handler raises an exception.
     """
     from playground.session_search.failing_run import FailingRun
     from playground.session_search.fuzz.campaign import Budget, fuzz
@@ -115,7 +117,7 @@ def _print(result: FuzzResult, save: Path | None) -> None:
         say(f"Counterexample, {'' if found.minimal else 'partly '}shrunk and confirmed by replay:")
         shared.print_run(found.trace, found.sentences)
     else:
-        say("This is already the case in the starting state.")
+        say("The starting state already shows the violation.")
     for hint in found.hints():
         say(hint, hang=2)
     shared.print_saved(save)

@@ -24,7 +24,7 @@ Files = Annotated[
     list[str] | None,
     typer.Argument(
         metavar="FILE...",
-        help="Saved solutions: files, folders or patterns. Given a challenge, prove its par.",
+        help="Saved solutions: files, folders or patterns. For a challenge file, verify its par.",
         autocompletion=names.file,
     ),
 ]
@@ -32,14 +32,16 @@ Challenge = Annotated[
     str,
     typer.Option(
         metavar="NAME",
-        help="Judge every file by this challenge, which may load Python. Alone, prove its par.",
+        help="Grade against this challenge, which may load Python. Without files, verify its par.",
         autocompletion=names.challenge,
     ),
 ]
 CSV = Annotated[bool, typer.Option("--csv", help="Print a gradebook as CSV.")]
 Seconds = Annotated[float, typer.Option(min=0.1, metavar="S", help="CPU seconds per file.")]
-Steps = Annotated[int, typer.Option(min=1, metavar="N", help="Steps per solution.")]
-Memory = Annotated[int, typer.Option(min=100, max=10**9, metavar="MB", help="Memory per file.")]
+Steps = Annotated[int, typer.Option(min=1, metavar="N", help="Maximum steps per solution.")]
+Memory = Annotated[
+    int, typer.Option(min=100, max=10**9, metavar="MB", help="Memory limit per file.")
+]
 
 
 def command(
@@ -51,16 +53,16 @@ def command(
     steps: Steps = 5_000,
     memory: Memory = 500,
 ) -> int:
-    """Replay saved solutions of challenges, and judge them. For a class, pass --challenge.
+    """Grade saved solutions of challenges by replaying them. For a class, pass --challenge.
 
-    Exits with 0 if all are solved, with 1 if some are not, and with 2 on bad input.
+    Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
     from playground.grading import grader, rows
     from playground.grading.submissions import collect, student
     from playground.grading.worker import Limits
 
     if as_json and as_csv:
-        raise BadInput("--json and --csv exclude each other; choose one")
+        raise BadInput("--json and --csv can't be combined; choose one")
     if math.isnan(time):
         raise BadInput("--time should be a number of seconds, not nan")
     if not (file or challenge):
@@ -75,7 +77,7 @@ def command(
     warnings = [] if challenge else grader.warnings(found)
     if skipped:
         others = quantity(len(skipped), "other file")
-        warnings.append(f"skipped {others} beside solutions, such as {skipped[0]}")
+        warnings.append(f"skipped {others} next to the solutions, such as {skipped[0]}")
     solved = all(row.solved for row in found)
     if as_json:
         results = [row._asdict() | {"student": student(row.file)} for row in found]
@@ -90,7 +92,7 @@ def command(
 
 
 def _is_output(path: Path) -> bool:
-    """The shell creates the gradebook before grading starts, perhaps in the graded folder."""
+    """Check whether stdout is redirected to this file, which may be in the graded folder."""
     with suppress(OSError, ValueError):
         return os.path.samestat(path.lstat(), os.fstat(sys.stdout.fileno()))
     return False

@@ -1,4 +1,4 @@
-"""playground lincheck: judges histories that were recorded elsewhere"""
+"""playground lincheck: check histories recorded from other systems"""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ STATUS = {True: 0, False: 1, None: 3}
 
 
 def files(incomplete: str) -> list[str]:
-    """None: the shell completes files by itself."""
+    """Offer no completions, so that the shell completes file names itself."""
     return []
 
 
@@ -57,7 +57,7 @@ File = Annotated[
     Path,
     typer.Argument(
         metavar="FILE",
-        help="A history of Jepsen, Knossos or Porcupine: EDN, JSON or a log; - reads a pipe.",
+        help="A Jepsen, Knossos or Porcupine history: EDN, JSON or a log. Use - for stdin.",
         autocompletion=files,
     ),
 ]
@@ -65,8 +65,8 @@ Model = Annotated[
     str | None,
     typer.Option(
         metavar="MODEL",
-        help=f"What was tested: {', '.join(MODELS)}, or a Python file with an object of your own. "
-        "By default guessed from the operations.",
+        help=f"The data type under test: {', '.join(MODELS)}, or a Python file that defines one. "
+        "By default it is inferred from the operations.",
         autocompletion=models,
     ),
 ]
@@ -74,7 +74,7 @@ Init = Annotated[
     str | None,
     typer.Option(
         metavar="V",
-        help="Its initial state, such as 0 or nil; '{:x 0 :y 0}' gives one for each key.",
+        help="The initial state, such as 0 or nil; '{:x 0 :y 0}' gives one for each key.",
     ),
 ]
 Asked = Annotated[
@@ -90,8 +90,8 @@ Porcupine = Annotated[
     bool,
     typer.Option(
         "--porcupine",
-        help="Read a :cas that failed as an answer (it held another value), as Porcupine's tests "
-        "do. By default it never happened, as in Jepsen.",
+        help="Treat a failed :cas as evidence that the register held another value, as "
+        "Porcupine's tests do. By default it is ignored, as in Jepsen.",
     ),
 ]
 Strict = Annotated[
@@ -115,10 +115,10 @@ def command(
     as_json: JSON = False,
     strict: Strict = False,
 ) -> int:
-    """Decide whether a recorded history is linearizable.
+    """Check whether a recorded history is linearizable.
 
-    If it is not, the shortest prefix that fails is drawn. Exits with 0 if it is linearizable,
-    with 1 if not, with 2 on a bad file, and with 3 if time ran out.
+    If it is not, the shortest failing prefix is drawn. Exits with 0 if it is linearizable, with 1
+    if not, with 2 on an invalid file, and with 3 if the time limit is reached.
     """
     from time import perf_counter
 
@@ -130,7 +130,7 @@ def command(
     from playground.recordings.jepsen import load
     from playground.text.errors import unknown
 
-    if not time > 0:  # the shell's "nan" is a number, too
+    if not time > 0:  # also rejects nan
         raise BadInput("--time needs a number of seconds above 0")
     if guarantee not in GUARANTEES:
         raise BadInput(unknown("guarantee", guarantee, GUARANTEES))

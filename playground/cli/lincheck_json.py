@@ -1,4 +1,4 @@
-"""A judged history as one JSON object."""
+"""Formats the result of a history check as one JSON object."""
 
 from __future__ import annotations
 
@@ -45,8 +45,7 @@ def report(
 
 
 def operation(op: Operation, recording: Recording) -> dict[str, Any]:
-    """One operation of the prefix, of which the last one clashes, or of the order.  Lines are those
-    of the file."""
+    """Convert an operation to JSON. `invoked` and `responded` are line numbers in the file."""
     answered = None if op.responded is None else recording.lines[op.responded]
     return {
         "process": native(op.process),
@@ -61,7 +60,7 @@ def operation(op: Operation, recording: Recording) -> dict[str, Any]:
 
 
 def native(value: Any) -> Any:
-    """A value of EDN as one of JSON: keywords by their names, anything strange as it prints."""
+    """Convert an EDN value to JSON. Keywords become their names, and unknown types their text."""
     match value:
         case None | bool() | int() | float() | str():
             return value

@@ -1,4 +1,4 @@
-"""A judged history in sentences; where it clashes, the operations are drawn as intervals."""
+"""Prints the result of a history check, with conflicting operations drawn as intervals."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from playground.recordings.jepsen import Recording
 from playground.views.intervals import drawn, relevant
 
 DRAWN = 24
-"""Operations that are drawn at most; all are in the JSON."""
+"""The maximum number of operations to draw. The JSON output has all of them."""
 
 
 def tell(
@@ -27,7 +27,7 @@ def tell(
     if judged.holds is None:
         late = judged.clash.startswith("no answer")
         more = f"there was {judged.clash}; allow more with --time S" if late else judged.clash
-        say(f"Not known: {more}.", "warn")
+        say(f"Unknown: {more}.", "warn")
     elif judged.holds:
         say(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
     else:
@@ -43,7 +43,7 @@ def tell(
 
 def _about(name: str, recording: Recording) -> None:
     processes = len({op.process for op in recording.operations})
-    guessed = ", guessed from its operations" if recording.guessed else ""
+    guessed = ", inferred from its operations" if recording.guessed else ""
     say(
         f"{name}: {_counted(len(recording.operations), 'operation')} of "
         f"{_counted(processes, 'process', 'processes')}; the model is {recording.model}{guessed}."
@@ -60,12 +60,12 @@ def _draw(recording: Recording, judged: Judgement) -> None:
     if not operations:
         return
     say()
-    say("Each took effect at some moment between [ and ]; > is one without an answer so far.")
+    say("Each operation takes effect between its [ and ]; > marks a pending operation.")
     near = relevant(operations, DRAWN)
     for row in drawn(near, recording.lines.__getitem__, operations[-1]):
         print(shown(row))
     if hidden := len(operations) - len(near):
-        say(f"{_counted(hidden, 'operation')} before or beside these are not drawn.")
+        say(f"Not drawn: {_counted(hidden, 'earlier or concurrent operation')}.")
 
 
 def _beginning(recording: Recording, judged: Linearity) -> None:
@@ -75,7 +75,7 @@ def _beginning(recording: Recording, judged: Linearity) -> None:
     number = len(judged.prefix)
     first = "first operation" if number == 1 else f"first {number} operations"
     known = (
-        "; without that answer one does."
+        "; without that response, one does."
         if judged.shortest
         else ". There was no time to look for a shorter prefix; allow more with --time S."
     )

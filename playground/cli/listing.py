@@ -28,9 +28,9 @@ def command(as_json: JSON = False) -> None:
     kinds = (
         ("protocols", protocols),
         ("scenarios", lessons),
-        ("to solve", challenges),
-        ("side by side", compared),
-        ("in the order of a lecture", lectures),
+        ("challenges", challenges),
+        ("comparisons", compared),
+        ("courses", lectures),
     )
     for family in sorted({name.split("/")[0] for _, titles in kinds for name in titles}):
         for kind, titles in kinds:

@@ -25,10 +25,13 @@ def command(
         ),
     ] = None,
 ) -> None:
-    """Print the path of the config file, or the folder of themes, journals (data) or crash reports
-    (log); without an argument, print all of them. They need not exist yet."""
+    """Print the path of the config file, or of the folder for themes, journals (data) or crash
+    reports (log).
+
+    Without an argument, print all four. The paths need not exist yet.
+    """
     if what is None:
-        table(("what", "where"), [(place, str(_path(place))) for place in PLACES])
+        table(("name", "path"), [(place, str(_path(place))) for place in PLACES])
     elif what in PLACES:
         print(_path(what))
     else:

@@ -1,6 +1,6 @@
-"""The names of scenarios and protocols, for lists and for the shell to complete.
+"""The names of scenarios and protocols, for lists and shell completion.
 
-The shell asks at every press of the tab key, so nothing here imports a protocol.
+Completion runs at every press of the tab key, so nothing here imports a protocol.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ Completion = tuple[str, str]
 
 
 def known(name: str) -> bool:
-    """Is it the name of a scenario or protocol, or at least no other word?"""
+    """Check whether `name` is a bundled name or a path, rather than a mistyped command."""
     return (
         "/" in name
         or name.lower().endswith((".py", ".toml"))
@@ -38,7 +38,7 @@ def compared(incomplete: str) -> list[Completion]:
 
 
 def anything(incomplete: str) -> list[Completion]:
-    """Courses by their full names alone: the short ones may be those of protocols."""
+    """Complete any name. Courses match only by full name, as short ones may be protocols."""
     lectures = [row for row in courses.titles().items() if row[0].startswith(incomplete)]
     return [*scenario(incomplete), *compared(incomplete), *lectures]
 
@@ -57,7 +57,7 @@ def file(incomplete: str) -> list[Completion]:
 
 
 def _matching(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
-    """Full names; the short ones only if no full one begins like that."""
+    """Return the full names with this prefix or, if there are none, the short names."""
     full = [(name, title) for name, title in titles.items() if name.startswith(incomplete)]
     if full:
         return full
@@ -66,7 +66,7 @@ def _matching(incomplete: str, titles: Mapping[str, str]) -> list[Completion]:
 
 
 def _files(incomplete: str, ending: str) -> Iterable[Completion]:
-    """Files at a path that has been begun; folders, too, to go on from there."""
+    """Complete a partial path with folders and with files that have this suffix."""
     folder, slash, begun = incomplete.rpartition("/")
     if not slash or folder.split("/")[0] not in ("", ".", "..", "~"):
         return

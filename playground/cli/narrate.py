@@ -1,4 +1,4 @@
-"""Expectations and questions of a script, told in sentences."""
+"""Describes a script's expectations and questions in sentences."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from playground.views.narration import word
 
 
 def expectation(e: Expectation) -> str:
-    """What was expected; and what is the case, if it is not."""
+    """Describe an expectation and, if it failed, the actual value."""
     if e.what == "refused" and e.ok:
         return f"As expected, {e.expected} is refused: {e.got.removeprefix('refused: ')}."
     said = _expected(e)
@@ -18,11 +18,11 @@ def expectation(e: Expectation) -> str:
 
 
 def question(asked: Question, proof: int | None = None) -> None:
-    """Prints a question with its answer; `proof` is the event that shows it."""
+    """Print a question and its answer. `proof` is the number of the event that shows the answer."""
     say(f"Question: {plain(prose(asked.question))}")
     say(f"Possible answers: {'; '.join(asked.choices)}.", indent=2)
     shown = f" See event {proof}." if proof else ""
-    say(f"The answer: {asked.answer}.{shown}", indent=2)
+    say(f"Answer: {asked.answer}.{shown}", indent=2)
 
 
 def _expected(e: Expectation) -> str:
@@ -33,7 +33,7 @@ def _expected(e: Expectation) -> str:
     if e.what == "refused":
         return f"a refusal of {e.expected}"
     if e.what == "detector":
-        return f"the outputs fit a detector that is {e.expected}"
+        return f"the detector's outputs are consistent with {e.expected}"
     if e.what == "outside":
         return f"outside the model: {e.expected}"
     if e.expected in ("holds", "down", "up"):

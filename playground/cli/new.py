@@ -1,4 +1,4 @@
-"""playground new: a protocol or a scenario to start from, which runs as it is"""
+"""playground new: create a working protocol or scenario from a template"""
 
 from __future__ import annotations
 
@@ -38,33 +38,33 @@ def command(
         typer.Option(
             "--of",
             metavar="PROTOCOL",
-            help="The protocol that a scenario plays.",
+            help="The protocol for a new scenario.",
             autocompletion=names.protocol,
         ),
     ] = DEFAULT,
 ) -> None:
-    """Create a protocol, with a test that it passes, or a scenario; both run as they are."""
+    """Create a working protocol with its tests, or a working scenario, from a template."""
     if kind not in KINDS:
-        raise BadInput(unknown("kind of scaffold", kind, KINDS))
+        raise BadInput(unknown("template", kind, KINDS))
     if kind == "protocol" and of != DEFAULT:
         raise BadInput("--of is for scenarios only")
     path = _path(name, ".py" if kind == "protocol" else ".toml")
     if kind == "protocol":
         _write(_protocol(path))
-        say(f"Made {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
+        say(f"Created {path} and its test {path.with_name(f'test_{path.name}')}. Try these:")
         say(f"playground explain {_typed(path)}", indent=2)
         say(f"playground simulate {_typed(path)} --runs 100 --schedule random --loss 0.2", indent=2)
         say(f"playground fuzz {_typed(path)} --steps 2000", indent=2)
         say(f"python -m pytest {path.with_name(f'test_{path.name}')}", indent=2)
     else:
         _write({path: _scenario(path, of)})
-        say(f"Made {path}, a scenario of {of}. Try these:")
+        say(f"Created {path}, a scenario of {of}. Try these:")
         say(f"playground play {_typed(path)}", indent=2)
         say(f"playground {_typed(path)}", indent=2)
 
 
 def _path(name: str, ending: str) -> Path:
-    """Where the file goes; a name that Python would confuse with another is refused."""
+    """Return the path of the new file. Raises BadInput if the name or the folder is unusable."""
     path = Path(name.removesuffix(ending) + ending)
     if not re.fullmatch(r"[a-z][a-z0-9_]*", path.stem):
         raise BadInput(f"{path.stem!r} is not a valid name; use a-z, 0-9 and _, as in my_ring")
@@ -76,22 +76,22 @@ def _path(name: str, ending: str) -> Path:
 
 
 def _check_module_name(path: Path) -> None:
-    """Raises BadInput if the file would shadow a module."""
+    """Raise BadInput if the file would shadow a module."""
     name = path.stem
     if keyword.iskeyword(name) or name in sys.stdlib_module_names or name == "conftest":
-        raise BadInput(f"{name!r} is a name that Python uses itself; choose another")
+        raise BadInput(f"{name!r} is reserved by Python; choose another name")
     other = PathFinder.find_spec(name)
     if other and Path(other.origin or "").parent != path.parent.absolute():
         raise BadInput(f"{name!r} is the name of an installed package; choose another")
 
 
 def _typed(path: Path) -> str:
-    """The path in a form that is no name of a packaged protocol or scenario."""
+    """Format a path so that it can't be mistaken for the name of a bundled protocol or scenario."""
     return str(path) if path.is_absolute() or path.parts[0] == ".." else f"./{path}"
 
 
 def _protocol(path: Path) -> dict[Path, str]:
-    """A question and its answer, and the test beside it."""
+    """Return the sources of the template protocol and its test, by path."""
     title = path.stem.replace("_", " ").capitalize()
     texts = {path: "echo.py", path.with_name(f"test_{path.name}"): "test_echo.py"}
     return {
@@ -104,7 +104,7 @@ def _protocol(path: Path) -> dict[Path, str]:
 
 
 def _scenario(path: Path, protocol: str) -> str:
-    """The protocol's workload, a fair end, and what is true then."""
+    """Return a scenario that submits the workload, finishes fairly and expects the outcome."""
 
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump
@@ -116,7 +116,7 @@ def _scenario(path: Path, protocol: str) -> str:
 
 
 def _write(texts: Mapping[Path, str]) -> None:
-    """All of them or, if one is there already, none."""
+    """Write all files, or none if any of them already exists."""
     for path in texts:
         if path.exists():
             raise BadInput(f"{path} already exists; choose another name")

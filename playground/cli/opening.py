@@ -1,6 +1,6 @@
-"""How a name becomes a screen, or plain text where there is no terminal.
+"""Opens a name on the screen, or prints it as plain text when there is no terminal.
 
-Nothing here waits for Typer.
+This module does not import Typer, to keep start-up fast.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ from playground.text.errors import BadInput, nearest, unlisted
 DEFAULT = "consensus/px_duel"
 
 FEW = 3
-"""So many protocols are named to whoever looks for something by another word."""
+"""The maximum number of protocols to suggest for an unknown name."""
 
 
 def is_meant(arguments: list[str]) -> bool:
-    """Do they just ask for the screen: the menu, or what has this name?"""
+    """Check whether the arguments only open the menu or a name, which needs no option parsing."""
     if COMPLETING in os.environ or len(arguments) > 1 or not terminal():
         return False
     return all(
@@ -33,7 +33,7 @@ def is_meant(arguments: list[str]) -> bool:
 
 
 def open_follower(kind: Literal["notes", "audience"]) -> int:
-    """What follows a lecture on another terminal.  Raises BadInput if there is no screen."""
+    """Follow a lecture that runs in another terminal. Raises BadInput without a terminal."""
     if not terminal():
         raise BadInput("a lecture can only be followed on a terminal")
     from playground.tui.launch import run
@@ -47,8 +47,10 @@ def open_screen(
     until: int | None = None,
     setup: dict[str, Any] | None = None,
 ) -> int:
-    """The screen, after the step `until` of the script; returns the exit status.  Raises BadInput
-    for a name that is neither, before there is a screen."""
+    """Open the screen after step `until` of the script, and return the exit status.
+
+    An unknown name raises BadInput before the screen opens.
+    """
     if resume and name is not None:
         raise BadInput("--resume continues the last session, so it takes no name")
     if setup and name is not None:
@@ -57,8 +59,8 @@ def open_screen(
         if resume:
             raise BadInput("a session can only be resumed on a terminal")
         if sys.stdout.isatty() and sys.stderr.isatty():
-            # whoever sits there may have expected the screen
-            sys.stderr.write(f"playground: {_lacking()}, so this is the run as plain text.\n")
+            # The user is at a terminal and probably expected the screen.
+            sys.stderr.write(f"playground: {_lacking()}, so the run is printed as plain text.\n")
         return _as_text(DEFAULT if name is None else name, until, setup or {})
     if name is not None:
         must_be_known(name)
@@ -83,26 +85,30 @@ def _check_setup(name: str, setup: dict[str, Any]) -> None:
 
 
 def terminal() -> bool:
-    """Is there one that can show a screen, or a browser?  Textual draws on stderr."""
+    """Check for a terminal or browser that can show the screen. Textual draws on stderr."""
     if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
         return True
     return not dumb() and all(each.isatty() for each in (sys.stdin, sys.stdout, sys.stderr))
 
 
 def _lacking() -> str:
-    """What the screen would need."""
-    return "no keys can be read" if not sys.stdin.isatty() else "this terminal can only print"
+    """Return the reason why the screen can't be shown."""
+    return (
+        "stdin is not a terminal"
+        if not sys.stdin.isatty()
+        else "this terminal can't move the cursor"
+    )
 
 
 def must_be_known(name: str) -> None:
-    """Raises BadInput for what is neither a scenario nor anything else to open."""
+    """Raise BadInput, with suggestions, if there is nothing to open under this name."""
     if names.known(name) or protocol_index.known(name):
         return
     known = [*scenarios.names(), *protocol_index.names(), *comparisons.titles()]
     known += [name.split("/")[-1] for name in known]
     told = [] if nearest(name, known) else protocol_index.mentioning(name)
     if told:
-        raise BadInput(f"nothing is called {name!r}; try {' or '.join(told[:FEW])}")
+        raise BadInput(f"unknown scenario or protocol {name!r}; try {' or '.join(told[:FEW])}")
     raise BadInput(unlisted("scenario or protocol", name, dict.fromkeys(known)))
 
 

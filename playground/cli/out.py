@@ -1,7 +1,7 @@
-"""What commands write: plain text, which a terminal shows and never obeys.
+"""Command output: plain text with control characters escaped.
 
-On a terminal text is wrapped and has a few colours, unless NO_COLOR is set; in a pipe it is plain
-and each paragraph is one line.
+On a terminal, text is wrapped and coloured, unless NO_COLOR is set. In a pipe it is plain, and each
+paragraph is one line.
 """
 
 from __future__ import annotations
@@ -22,10 +22,10 @@ STYLES = {"bold": "1", "dim": "2", "good": "32", "bad": "31", "warn": "33"}
 
 
 def shown(text: str) -> str:
-    r"""The text with everything that a terminal might obey spelled out, as in \x1b."""
+    r"""Escape every character that a terminal might interpret, as in \x1b."""
     if text.isprintable():
         return text
-    from playground.values import is_legible  # most commands start faster without
+    from playground.values import is_legible  # imported late, for a faster start-up
 
     return "".join(
         c if c in "\n\t" or is_legible(text, at) else _spelled(c) for at, c in enumerate(text)
@@ -33,26 +33,25 @@ def shown(text: str) -> str:
 
 
 def _spelled(char: str) -> str:
-    if char.isspace() and char > "\x85":  # blanks of other widths
+    if char.isspace() and char > "\x85":  # Unicode spaces
         return " "
     return char.encode("unicode_escape").decode("ascii")
 
 
 def is_terminal(stream: TextIO | None = None) -> bool:
-    """Does a person see this at once?  Then it may be wrapped, coloured and updated."""
+    """Check whether the stream is a terminal, where text may be wrapped, coloured and redrawn."""
     stream = stream or sys.stdout
     return stream is not None and stream.isatty() and not dumb()
 
 
 def dumb() -> bool:
-    """Can the terminal only print?  Windows names none; elsewhere one without a name is taken for
-    one of these."""
+    """Check for a terminal without cursor control. An unset TERM counts, except on Windows."""
     name = os.environ.get("TERM", "" if os.name != "nt" else "windows")
     return name in ("", "dumb", "unknown")
 
 
 def painted(text: str, style: str, stream: TextIO | None = None) -> str:
-    """In colour where there is any; the text must say everything without it."""
+    """Colour the text if the stream supports it. The text must be complete without the colour."""
     if not style or os.environ.get("NO_COLOR") or not is_terminal(stream):
         return text
     if os.name == "nt" and not {"WT_SESSION", "TERM", "TERM_PROGRAM"} & os.environ.keys():
@@ -61,12 +60,12 @@ def painted(text: str, style: str, stream: TextIO | None = None) -> str:
 
 
 def columns() -> int | None:
-    """How wide a line of text may be; None where nobody minds."""
+    """Return the width to wrap text at, or None if the output is not a terminal."""
     return min(shutil.get_terminal_size().columns, 100) if is_terminal() else None
 
 
 def say(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None:
-    """One paragraph; its lines after the first are indented by `hang` more."""
+    """Print one paragraph. Continuation lines are indented by `hang` more columns."""
     margin, width = " " * indent, columns()
     line = margin + shown(text)
     if width is not None and len(line) > width:
@@ -81,7 +80,7 @@ def say(text: str = "", style: str = "", indent: int = 0, hang: int = 0) -> None
 
 
 def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
-    """Columns; as words and blanks, so that it can be read aloud and cut by other programs."""
+    """Print a table without borders, so that screen readers and tools such as awk can read it."""
     breaks = str.maketrans({"\n": r"\n", "\t": r"\t"})  # a cell must not fake another row
     lines = [[shown(cell).translate(breaks) for cell in row] for row in (head, *rows)]
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
@@ -91,7 +90,7 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
 
 
 def costs(cost: Mapping[str, Any]) -> str:
-    """What a run has cost, in a sentence."""
+    """Describe the cost of a run in one sentence."""
     kinds = [f"{n} {kind}" for kind, n in cost["messages"].items()]
     told = [
         quantity(cost["total"], "message") + (f" ({listed(kinds)})" if kinds else ""),
@@ -102,21 +101,21 @@ def costs(cost: Mapping[str, Any]) -> str:
 
 
 def emit(value: Any) -> None:
-    """One JSON object; escaped, so that a terminal does not obey it either."""
+    """Print one JSON object, with control and non-ASCII characters escaped."""
     import json
 
     print(json.dumps(value, indent=2 if is_terminal() else None))
 
 
 def error(sentence: str, status: int) -> int:
-    """One sentence on stderr; returns the status."""
+    """Print one sentence on stderr and return `status`."""
     line = " ".join(shown(shortened(sentence, MAX_ERROR)).splitlines())
     print(painted("playground: ", "bad", sys.stderr) + line, file=sys.stderr)
     return status
 
 
 def wide_enough() -> None:
-    """What an old encoding can't write is spelled out, too."""
+    """Make stdout and stderr escape characters that their encoding can't represent."""
     for stream in (sys.stdout, sys.stderr):
         if reconfigure := getattr(stream, "reconfigure", None):
             reconfigure(errors="backslashreplace")

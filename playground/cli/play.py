@@ -42,13 +42,13 @@ def command(
     until: Until = None,
     seed: Seed = None,
 ) -> int:
-    """Play scenarios as plain text, and check whether everything happens as they expect.
+    """Play scenarios as plain text and check their expectations.
 
-    Exits with 0 if all expectations are met, with 1 if some are not, and with 2 on bad input.
+    Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     if as_json:
         return _as_json(scenario, until, seed)
-    if speed != speed:  # the shell's "nan" is a number, too
+    if speed != speed:  # nan
         raise BadInput("--speed should be a number of events per second, not nan")
     status = 0
     for i, playback in enumerate([opened(name, seed) for name in scenario]):
@@ -69,7 +69,7 @@ def _as_json(names: list[str], until: int | None, seed: int | None) -> int:
 
 
 def result(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
-    """The run of a scenario as one JSON object.  Raises BadInput."""
+    """Return the run of a scenario as one JSON object. Raises BadInput."""
     from playground.scripts.report import report
 
     playback = opened(name, seed)
@@ -79,14 +79,14 @@ def result(name: str, until: int | None = None, seed: int | None = None) -> dict
 
 
 def tell(playback: Playback, speed: float | None = None, until: int | None = None) -> int:
-    """Plays a scenario as plain text; returns the exit status.  Raises BadInput."""
+    """Print a scenario's playback as plain text and return the exit status. Raises BadInput."""
     from playground.cli.play_text import PlaybackPrinter
 
     return PlaybackPrinter(playback, speed).play(until)
 
 
 def opened(name: str, seed: int | None = None) -> Playback:
-    """The scenario, read and validated.  Raises BadInput, with the place and the nearest name."""
+    """Load and validate a scenario. Raises BadInput, with the location or the closest name."""
     from playground.catalog.scenario import load
     from playground.scripts.playback import Playback
 

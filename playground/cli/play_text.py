@@ -20,11 +20,11 @@ from playground.views.picture_export import captioned
 from playground.views.view import judged, property_rows
 
 BROAD = 120
-"""Columns of the picture, where nobody minds."""
+"""The width of the protocol's picture when the output is not a terminal."""
 
 
 class PlaybackPrinter:
-    """`speed` is in events per second; None: without a pause."""
+    """Prints a playback at `speed` events per second, or without pauses if that is None."""
 
     def __init__(self, playback: Playback, speed: float | None = None) -> None:
         self._playback = playback
@@ -32,7 +32,7 @@ class PlaybackPrinter:
         self._last = playback.session.state.step  # the event that was printed last
 
     def play(self, until: int | None = None) -> int:
-        """To the end, or to the step `until` of the script; returns the exit status."""
+        """Play to the end, or to step `until` of the script, and return the exit status."""
         playback = self._playback
         try:
             self._open()
@@ -102,14 +102,15 @@ class PlaybackPrinter:
         for row in property_rows(session, session.verdicts()):
             if row.word == "violated":
                 yield f"Violated: {row.name}, {judged(row)}."
-        yield f"Outside the model: {listed(session.outside() or ['nothing'])}."
+        left = session.outside()
+        yield f"Outside the model: {listed(left)}." if left else "All assumptions hold."
         yield costs(cost(session.state))
 
 
 def _judge(compared: Sequence[Expectation]) -> int:
     failed = [e for e in compared if not e.ok]
     if not compared:
-        say("Nothing was expected.")
+        say("There were no expectations to check.")
     elif failed:
         where = listed(dict.fromkeys(f"step {e.step}" if e.step else "the end" for e in failed))
         say(f"{len(failed)} of {len(compared)} expectations are not met: see {where}.", "bad")
@@ -119,7 +120,7 @@ def _judge(compared: Sequence[Expectation]) -> int:
 
 
 def _met(count: int) -> str:
-    return "The one expectation is met." if count == 1 else f"All {count} expectations are met."
+    return "The only expectation is met." if count == 1 else f"All {count} expectations are met."
 
 
 def _paragraphs(text: str) -> None:
@@ -128,5 +129,5 @@ def _paragraphs(text: str) -> None:
 
 
 def _split(text: str) -> list[str]:
-    """The paragraphs, each as one line, without the marks of Markdown."""
+    """Split Markdown into paragraphs, each one line of plain text."""
     return [plain(paragraph) for paragraph in paragraphs(text)]

@@ -1,7 +1,7 @@
-"""What becomes of a command line, and of everything that may go wrong with it.
+"""Runs a command line and turns every error into one sentence on stderr.
 
-Whatever goes wrong ends in one sentence on stderr.  Statuses: 0 fine, 1 an expectation or a
-property failed, 2 bad input, 3 a bug, 130 Ctrl-C, 141 nobody reads the output any more.
+Exit statuses: 0 success, 1 an expectation or a property failed, 2 bad input, 3 an internal error,
+130 Ctrl-C, 141 a closed output pipe.
 """
 
 from __future__ import annotations
@@ -20,11 +20,11 @@ HERE = Path(__file__).resolve().parents[1]
 
 
 def run(arguments: list[str]) -> int:
-    """Carries out a command line; returns its exit status."""
+    """Execute a command line and return its exit status."""
     wide_enough()
     try:
         status = _carry_out(arguments)
-        if sys.stdout:  # else it was closed from the start
+        if sys.stdout:  # None if the process started with stdout closed
             sys.stdout.flush()
     except BadInput as bad:
         return error(str(bad), 2)
@@ -38,13 +38,13 @@ def run(arguments: list[str]) -> int:
         if os.name == "nt" and failed.errno == errno.EINVAL and not failed.filename:
             return 141  # how Windows reports a closed pipe
         return error(f"{failed.filename or 'the output'} can't be used: {failed.strerror}", 2)
-    except Exception as bug:  # noqa: BLE001 - a person at a terminal is told in one sentence
+    except Exception as bug:  # noqa: BLE001 - users get one sentence, not a traceback
         return _bug(bug)
     return status
 
 
 def _carry_out(arguments: list[str]) -> int:
-    """Whoever names what is to be opened need not wait for Typer."""
+    """Dispatch a command line. Opening a plain name skips the slow import of Typer."""
     if opening.is_meant(arguments):
         return opening.open_screen(arguments[0] if arguments else None)
     from playground.cli import app
@@ -54,7 +54,7 @@ def _carry_out(arguments: list[str]) -> int:
 
 
 def _bug(bug: Exception) -> int:
-    """Ours, or that of a protocol file: then it is its line that matters."""
+    """Report an unexpected exception with its line: status 3 in the playground, 2 in a protocol."""
     import traceback
 
     if os.environ.get("PLAYGROUND_TRACEBACK"):
@@ -63,5 +63,5 @@ def _bug(bug: Exception) -> int:
     last = frames[-1]
     ours = Path(last.filename).resolve().is_relative_to(HERE)
     said = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {shown(str(bug))}"
-    hint = " (a bug; PLAYGROUND_TRACEBACK=1 shows where it comes from)"
+    hint = " (a bug; PLAYGROUND_TRACEBACK=1 shows the traceback)"
     return error(said + hint, 3 if ours else 2)

@@ -27,12 +27,12 @@ if TYPE_CHECKING:
 
 KINDS = {
     "shortest": "Shortest counterexample",
-    "1-minimal": "Minimal counterexample, which needs each of its steps",
-    "circle": "Counterexample, which ends in a cycle",
+    "1-minimal": "Minimal counterexample (no step can be removed)",
+    "circle": "Counterexample, ending in a cycle",
     "long": "Counterexample, not shortened",
 }
 LINES = 12
-"""So many lines that never ran are shown."""
+"""The maximum number of unexecuted lines to list."""
 
 
 def command(
@@ -66,10 +66,10 @@ def command(
     as_json: JSON = False,
     force: options.Force = False,
 ) -> int:
-    """Try everything that may happen within bounds; show the shortest run that breaks a property.
+    """Explore every run within the bounds, and show the shortest one that violates a property.
 
-    If --property names a goal, this looks for runs that can't reach it any more, or go round in
-    circles. Exits with 0 if nothing breaks, with 1 if something does, and with 2 on bad input.
+    If --property names a goal, look for states from which it is unreachable, and for livelocks.
+    Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     """
     from playground.search.result import Bounds
     from playground.session_search.failing_run import FailingRun
@@ -101,12 +101,12 @@ def command(
         cluster=cluster,
     )
     if session.world.time is None and (grain or horizon):
-        raise BadInput(f"{target}: no time passes in this model; leave out --horizon and --grain")
+        raise BadInput(f"{target}: this model has no clocks; leave out --horizon and --grain")
     try:
         with (
             shared.progress_line(_line) as progress,
             redirect_stdout(sys.stderr),
-        ):  # what a protocol prints
+        ):  # keep a protocol's print() calls out of the report
             found = hunt(session, quarry, progress)
     except FailingRun as trouble:
         return shared.print_exception(trouble, save)
@@ -140,7 +140,7 @@ def _count(option: str, given: str) -> int | None:
 
 
 def _horizon(given: str) -> Fraction | None:
-    """How much time passes, at most; None: any amount."""
+    """Parse --horizon, the maximum elapsed time. None means unbounded."""
     from playground.session_search.search_options import HORIZON
 
     if given == "any":
@@ -149,20 +149,18 @@ def _horizon(given: str) -> Fraction | None:
 
 
 def _span(option: str, given: str) -> Fraction:
-    """So much time."""
+    """Parse an option whose value is a positive duration."""
     try:
         span = fraction(given)
     except BadInput as error:
-        raise BadInput(f"{option} should be an amount of time: {error}") from None
+        raise BadInput(f"{option} should be a duration: {error}") from None
     if span <= 0:
-        raise BadInput(f"{option} should be an amount of time, not {given!r}")
+        raise BadInput(f"{option} should be a positive duration, not {given!r}")
     return span
 
 
 def _line(p: Progress) -> str:
-    return (
-        f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} to be tried"
-    )
+    return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
 def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: str) -> None:
@@ -175,42 +173,48 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: 
         f"{result.seconds:.2f} s ({result.rate:,.0f} {seen} a second{workers})."
     )
     if result.odds is not None:
-        say(f"Of each state 64 bits were kept: the odds that one was missed are {result.odds:.0e}.")
+        say(f"States were stored as 64-bit hashes; the odds of a missed state: {result.odds:.0e}.")
     elif result.unfit:
-        say(f"The fast search can't handle {result.unfit}, so this was the exact one.")
+        say(f"The fast search can't handle {result.unfit}, so the exact search was used.")
     if result.symmetry:
         say(f"Symmetry: {result.symmetry}.")
     say()
     for broken in found.given_up:
         steps = "1 step" if len(broken.trace) == 1 else f"{len(broken.trace)} steps"
         name = broken.property.name
-        say(f"{name} is not promised here, and breaks after {steps}: {broken.why()}.", hang=2)
+        say(
+            f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}.", hang=2
+        )
     if result.violation is not None:
         _tell_violation(found, save)
         return
     if not found.session.properties:
-        say("It has no properties, so there was nothing to break.", "warn")
+        say("The protocol has no properties to check.", "warn")
     elif result.complete:
         verdict = "Complete under an assumption" if result.assumed else "Complete"
-        say(f"{verdict}: within these bounds nothing breaks.", "good")
+        say(f"{verdict}: no violation within these bounds.", "good")
         if result.proof:
-            say(f"Proved with {result.proof:,} sets of states, which cover all others.")
+            say(f"Proved with {result.proof:,} sets of states that cover every reachable state.")
         if result.shifted:
-            say(f"{result.shifted:,} states repeat others with higher ballots, and count as those.")
+            say(f"{result.shifted:,} states were merged with others up to a shift of ballots.")
         if result.cycle:
-            said = f"A run can repeat {result.cycle} steps for ever without reaching the goal"
-            say(f"{said}, but the goal always stays within reach.", "warn")
+            said = f"A run can repeat {result.cycle} steps forever without reaching the goal"
+            say(f"{said}, but the goal always remains reachable.", "warn")
     elif quarry.walks:
-        why = "" if result.stopped == "walks" else f" Not all were walked: {_bound(found, quarry)}."
-        say(f"Nothing broke.{why} These walks are not everything that may happen.", "warn")
+        why = (
+            ""
+            if result.stopped == "walks"
+            else f" Not all walks were run: {_bound(found, quarry)}."
+        )
+        say(f"No violation found.{why} Random walks do not cover every run.", "warn")
     else:
         say(
-            f"Not complete: {_bound(found, quarry)}, with {result.frontier:,} states to be tried.",
+            f"Incomplete: {_bound(found, quarry)}, with {result.frontier:,} states unexplored.",
             "warn",
         )
-        say("Nothing broke in what was seen.")
+        say("No violation in the explored states.")
         if result.no_proof:
-            say(f"No proof for the rest: {result.no_proof}.", hang=2)
+            say(f"No proof for the remaining states: {result.no_proof}.", hang=2)
     if found.session.properties:
         for caveat in result.caveats():
             say(caveat, "warn", hang=2)
@@ -232,7 +236,7 @@ def _bound(found: SearchOutcome, quarry: SearchOptions) -> str:
 
 
 def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
-    """ "everything that may happen with at most 1 timer, 2 crashes"."""
+    """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
     from playground.core.crash_bounds import budgets as crash_budgets
     from playground.core.crash_bounds import total
 
@@ -243,7 +247,7 @@ def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
     budgets = {
         "timer": 0 if timing != "async" else None if kinds == {"eventually"} else quarry.timers,
         "loss": quarry.drops,
-        "copy": quarry.duplicates,
+        "duplicate": quarry.duplicates,
         "traitor": traitors,
         "forgery": quarry.forgeries,
         "drift": quarry.drifts,
@@ -253,13 +257,15 @@ def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
     for name, most in crash_budgets(quarry.crashes).items():
         some += [_budget("crash", most) + name.removeprefix("crashes")] if most else []
     if timing == "timed":
-        some.append("any time" if quarry.horizon is None else f"a time of at most {quarry.horizon}")
-    what = f"{quarry.walks:,} random walks" if quarry.walks else "everything that may happen"
+        some.append(
+            "unbounded time" if quarry.horizon is None else f"at most {quarry.horizon} time units"
+        )
+    what = f"{quarry.walks:,} random walks" if quarry.walks else "all runs"
     return f"{what} with {listed(some)}" if some else what
 
 
 def _budget(name: str, number: int | None) -> str:
-    many = {"copy": "copies", "crash": "crashes", "forgery": "forgeries", "loss": "losses"}
+    many = {"crash": "crashes", "forgery": "forgeries", "loss": "losses"}
     if number is None:
         return f"any number of {many.get(name, name + 's')}"
     return f"at most {number} {name if number == 1 else many.get(name, name + 's')}"
@@ -270,31 +276,31 @@ def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
     assert broken is not None
     say(f"{broken.phrase()}: {broken.why()}.", "bad" if found.bug else "warn")
     if found.bug:
-        say("The run is inside the model of this property, so this is a bug.")
+        say("The property's assumptions hold in this run, so this is a bug.")
     elif found.blame.left:
-        say(f"The run leaves the model: {listed(found.blame.left)}.")
+        say(f"The run is outside the model: {listed(found.blame.left)}.")
     elif broken.property.kind != "eventually":
-        say("Not a bug: this model does not promise it.")
+        say("Not a bug: this model does not guarantee the property.")
     kind = KINDS[broken.minimal]
     if found.trace:
         say(f"{kind}:")
         shared.print_run(found.trace, found.sentences)
     else:
-        say("It is so from the beginning.")
+        say("The starting state already shows the violation.")
     shared.print_saved(save)
 
 
 def _tell_untried(found: SearchOutcome) -> None:
-    """What nothing can be said of."""
+    """Print the coverage gaps of the search: what it did not reach, check, forge or execute."""
     result = found.result
     if result.never_reached:
         say(f"Never reached: {listed(result.never_reached)}.", hang=2)
     if result.unseen:
-        say(f"Of no account, since there was nothing to judge: {listed(result.unseen)}.", hang=2)
+        say(f"Vacuously true, with nothing to check: {listed(result.unseen)}.", hang=2)
     if found.unforged:
-        say(f"Never forged, so nothing is known of it: {listed(found.unforged)}.", hang=2)
+        say(f"Never forged, so not tested: {listed(found.unforged)}.", hang=2)
     if never := found.never_taken():
-        say(f"Without any effect: {listed(never)}.", hang=2)
+        say(f"Never had an effect: {listed(never)}.", hang=2)
     with redirect_stdout(sys.stderr):
         lines = found.never_run()
     if lines:

@@ -39,7 +39,7 @@ Drops = Annotated[
     typer.Option(
         min=0,
         metavar="N",
-        help="Losses that count as steps. Needed only for ordered links and rounds.",
+        help="Maximum dropped messages per run. Needed only for FIFO links and rounds.",
     ),
 ]
 Copies = Annotated[str, typer.Option(metavar="N|any", help="Maximum duplicated messages per run.")]
@@ -47,7 +47,7 @@ Crashes = Annotated[
     str,
     typer.Option(
         metavar="N|ROLE=N,..",
-        help="Maximum crashes per run, or per role; also in the middle of a step.",
+        help="Maximum crashes per run, or per role. Includes crashes in the middle of a step.",
     ),
 ]
 Recoveries = Annotated[
@@ -55,7 +55,7 @@ Recoveries = Annotated[
     typer.Option(
         min=0,
         metavar="N",
-        help="Maximum recoveries. By default as many as crashes, if the model has any.",
+        help="Maximum recoveries. By default as many as crashes, if the model allows recovery.",
     ),
 ]
 Timers = Annotated[
@@ -76,14 +76,14 @@ Auth = Annotated[
     str,
     typer.Option(
         metavar="none|channel|mac|sig",
-        help="What receivers know of senders, instead of what the protocol assumes.",
+        help="Override the protocol's message authentication.",
     ),
 ]
 Corrupt = Annotated[
     str,
     typer.Option(
         metavar="N|ROLE=N,..|NODE,..",
-        help="Traitors: up to N nodes, or N of a role, or these. They send only forged messages.",
+        help="Byzantine nodes: up to N, N per role, or a list. They send only forged messages.",
     ),
 ]
 Horizon = Annotated[
@@ -94,7 +94,7 @@ Grain = Annotated[
     str,
     typer.Option(
         metavar="T",
-        help="With clocks: time may also pass by T, not only until the next thing is due.",
+        help="With clocks: also advance time in steps of T, not only to the next deadline.",
     ),
 ]
 Drifts = Annotated[
@@ -107,13 +107,13 @@ Drifts = Annotated[
 ]
 Exact = Annotated[
     bool,
-    typer.Option("--exact", help="Leave out no step, not even those that can't break anything."),
+    typer.Option("--exact", help="Turn off reductions: explore even redundant steps."),
 ]
 Symmetry = Annotated[
     str,
     typer.Option(
         metavar="ROLE|auto",
-        help="Treat the nodes of this role as interchangeable; auto finds such nodes.",
+        help="Treat the nodes of this role as interchangeable; auto detects such roles.",
     ),
 ]
 Fast = Annotated[
@@ -126,7 +126,7 @@ Fast = Annotated[
 ]
 Walks = Annotated[
     int,
-    typer.Option(min=0, metavar="N", help="Take N random walks instead of trying everything."),
+    typer.Option(min=0, metavar="N", help="Take N random walks instead of searching exhaustively."),
 ]
 Seed = Annotated[int, typer.Option(min=0, metavar="N", help="Seed of the random walks.")]
 Cluster = Annotated[
@@ -137,12 +137,12 @@ Cluster = Annotated[
     ),
 ]
 Force = Annotated[
-    bool, typer.Option("--force", help="Let --save replace a file that no search wrote.")
+    bool, typer.Option("--force", help="Let --save replace a file that is not a saved run.")
 ]
 Save = Annotated[
     Path | None,
     typer.Option(
         metavar="FILE",
-        help="Save the run that is found as a scenario (.toml) or a pytest test (.py).",
+        help="Save the counterexample as a scenario (.toml) or a pytest test (.py).",
     ),
 ]

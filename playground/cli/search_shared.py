@@ -1,4 +1,4 @@
-"""What `playground search` and `playground fuzz` share."""
+"""Helpers shared by `playground search` and `playground fuzz`."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ P = TypeVar("P")
 
 
 def check_options(time: float, save: Path | None, force: bool) -> None:
-    """Refuse now what would otherwise fail only after the search."""
+    """Reject options that would otherwise fail only after the search."""
     from playground.session_search.save_run import is_saved_run
 
     if time != time:
@@ -43,7 +43,7 @@ def check_options(time: float, save: Path | None, force: bool) -> None:
 def starting_point(
     target: str, sets: list[str], lines: list[str], until: int, auth: str
 ) -> tuple[Session, tuple[Ask, ...]]:
-    """Where to search from, and what may be asked then."""
+    """Return the session to search from and the inputs that the search may submit."""
     from playground.catalog import catalog, scenario, scenarios
     from playground.scripts.playback import Playback
     from playground.session.session import Session
@@ -71,8 +71,10 @@ def starting_point(
 
 
 def _with_auth(session: Session, given: str) -> Model:
-    """The model of the protocol with other channels.  If these are worse than what it needs, it
-    promises nothing that depends on them."""
+    """Return the protocol's model with different authentication.
+
+    If that is weaker than the protocol assumes, the properties that need it are not guaranteed.
+    """
     from playground.protocol.model import AUTHS
 
     model = session.world.rules.model
@@ -86,7 +88,7 @@ def _with_auth(session: Session, given: str) -> Model:
 
 @contextmanager
 def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]:
-    """A line on stderr, if somebody is there to see it."""
+    """Show a progress line on stderr, if that is a terminal."""
     if not is_terminal(sys.stderr):
         yield lambda _: None
         return
@@ -111,16 +113,16 @@ def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
 
 
 def print_exception(trouble: FailingRun, save: Path | None) -> int:
-    """A handler raised: that is nothing to be judged, but there is a way there."""
+    """Report a handler's exception with the run that leads to it, and return the exit status."""
     from playground.session_search.save_run import keep_trouble
 
     status = error(str(trouble), 2)
     with redirect_stdout(sys.stderr):
-        say("The run that leads to it:")
+        say("The run that leads to the exception:")
         print_run(trouble.trace, trouble.sentences)
         if save is not None:
             keep_trouble(trouble, save)
-            say(f"Saved as {save}, up to the last step; playground {save} opens it.")
+            say(f"Saved as {save}, without the last step; playground {save} opens it.")
     return status
 
 
@@ -128,4 +130,4 @@ def print_saved(save: Path | None) -> None:
     if save is not None:
         confirms = f"playground play {save}" if save.suffix.lower() != ".py" else f"pytest {save}"
         say()
-        say(f"Saved as {save}; {confirms} shows it again.")
+        say(f"Saved as {save}; {confirms} replays it.")

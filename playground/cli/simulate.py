@@ -35,21 +35,21 @@ Asks = Annotated[
     typer.Option(
         "--ask",
         metavar="'P INPUT'",
-        help="An input, such as 'p1 Propose value=A', instead of the usual ones. Repeatable.",
+        help="Replace the default workload with inputs such as 'p1 Propose value=A'. Repeatable.",
     ),
 ]
 Schedule = Annotated[
     str,
     typer.Option(
         metavar="NAME",
-        help="What happens next: fifo (oldest first), live (a real cluster), random, or rounds.",
+        help="The schedule: fifo (oldest first), live (like a real cluster), random, or rounds.",
         autocompletion=schedules,
     ),
 ]
 Seed = Annotated[
     int,
     typer.Option(
-        min=0, metavar="N", help="Seed of the first run; the next one has N+1, and so on."
+        min=0, metavar="N", help="Seed of the first run; the next run uses N+1, and so on."
     ),
 ]
 Runs = Annotated[int, typer.Option(min=1, metavar="N", help="Number of runs.")]
@@ -95,8 +95,8 @@ def command(
 ) -> int:
     """Run a protocol with random faults; report its properties, measures and costs.
 
-    After the random part, each run continues fairly to its end. Exits with 0 if all is well, with 1
-    if a property is violated inside its model, and with 2 on bad input.
+    After the random part, each run continues fairly to its end. Exits with 1 if a property is
+    violated although its assumptions hold, with 2 on bad input, and with 0 otherwise.
     """
     from playground.catalog.catalog import load
     from playground.cli.simulate_text import tell
@@ -105,8 +105,8 @@ def command(
     from playground.simulation.vary import variations
 
     for name, odd in (("loss", loss), ("duplicate", duplicate)):
-        if not 0 <= odd <= 1:  # nan is neither
-            raise BadInput(f"--{name} is a probability from 0 to 1, not {odd}")
+        if not 0 <= odd <= 1:  # also rejects nan
+            raise BadInput(f"--{name} should be a probability from 0 to 1, not {odd}")
     policy = _policy(schedule)
     odds = Odds(loss, duplicate, by_role("--crash", crash))
     plan = Plan(load(protocol), settings(set_ or []), tuple(ask or ()), policy, odds)
@@ -124,7 +124,7 @@ def command(
 
 
 def by_role(option: str, given: str) -> int | Map[str, int]:
-    """ "2", or "acceptor=1,client=2" for each role a number of its own."""
+    """Parse a total such as "2", or a number per role such as "acceptor=1,client=2"."""
     if is_count(given):
         return int(given)
     pairs = [pair.partition("=") for pair in given.split(",")]
@@ -142,7 +142,7 @@ def _policy(name: str) -> Policy:
 
 @contextmanager
 def _progress(runs: int) -> Iterator[Callable[[Outcome], None]]:
-    """A bar on stderr, if somebody is there to see it and there is more than one run."""
+    """Show a progress bar on stderr, if that is a terminal and there are several runs."""
     if runs == 1 or not is_terminal(sys.stderr):
         yield lambda _: None
         return

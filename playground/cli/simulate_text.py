@@ -1,4 +1,4 @@
-"""What simulations came to, in tables and sentences."""
+"""Prints simulation results as tables and sentences."""
 
 from __future__ import annotations
 
@@ -14,12 +14,11 @@ from playground.text.english import listed
 WORDS = ("holds", "violated", "reached", "blocked", "livelock", "open")
 NUMBERS = ("min", "median", "max")
 WIDTH = 40
-"""Of the longest bars of a histogram, together."""
+"""The total width of a histogram's bars, shared between its series."""
 
 
 def tell(plan: Plan, summaries: Mapping[str, Summary], drawn: Iterable[str] = ()) -> None:
-    """One simulation, or several beside each other by the names of their set-ups; and these
-    measures as histograms."""
+    """Print one summary, or several side by side, and histograms of the `drawn` measures."""
     if "" in summaries:
         _tell(plan, summaries[""])
     else:
@@ -50,14 +49,14 @@ def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
 
 
 def _counted(verdicts: Mapping[str, int]) -> str:
-    """ "holds", or "93 reached, 7 blocked"."""
+    """Format verdict counts, as in "holds" or "93 reached, 7 blocked"."""
     if len(verdicts) == 1:
         return next(iter(verdicts))
     return ", ".join(f"{verdicts[word]} {word}" for word in WORDS if word in verdicts)
 
 
 def _in_brief(numbers: Iterable[Number]) -> str:
-    """ "2 (1 to 7)", or "2" if there is nothing else."""
+    """Format the median and range, as in "2 (1 to 7)", or "2" if all values are equal."""
     found = spread(numbers)
     if found is None:
         return "-"
@@ -72,7 +71,7 @@ def _short(number: Number) -> str:
 def _draw(name: str, series: Mapping[str, Sequence[Number]]) -> None:
     bars = histogram(list(series.values()))
     if not bars:
-        say(f"No run has any {name}.", "warn")
+        say(f"No run has a value for {name}.", "warn")
         return
     longest = max(count for bar in bars for count in bar.counts)
     width = min(longest, WIDTH // len(series))
@@ -83,7 +82,7 @@ def _draw(name: str, series: Mapping[str, Sequence[Number]]) -> None:
         drawn = ("█" * -(-count * width // longest) for count in bar.counts)
         cells = (f"{n:>{digits}} {b}" for n, b in zip(bar.counts, drawn, strict=True))
         rows.append([value, *cells])
-    table([name, *(setup or "how often" for setup in series)], rows)
+    table([name, *(setup or "count" for setup in series)], rows)
 
 
 def _tell(plan: Plan, summary: Summary) -> None:
@@ -98,13 +97,13 @@ def _tell(plan: Plan, summary: Summary) -> None:
         _tell_violations(summary, [v for v in summary.violations if v.property == name])
     if summary.violations and not summary.bug:
         say()
-        say("No property broke inside its model.", "good")
+        say("No property was violated while its assumptions held.", "good")
 
 
 def _tell_verdicts(summary: Summary) -> None:
     verdicts = summary.verdicts()
     if not verdicts:
-        say("It has no properties, so there is nothing to judge.", "warn")
+        say("The protocol has no properties to check.", "warn")
         return
     if len(summary.outcomes) == 1:
         table(["property", "verdict"], [[name, *counts] for name, counts in verdicts.items()])
@@ -115,7 +114,7 @@ def _tell_verdicts(summary: Summary) -> None:
 
 
 def _what(plan: Plan, summary: Summary) -> str:
-    """ "1000 runs with seeds 0 to 999, random schedule, loss 0.1"."""
+    """Describe the runs, as in "1000 runs with seeds 0 to 999, random schedule, loss 0.1"."""
     runs, first = len(summary.outcomes), summary.seed
     odds: dict[str, float] = {"loss": plan.odds.loss, "duplicate": plan.odds.duplicate}
     for name, most in budgets(plan.odds.crashes).items():
@@ -163,25 +162,25 @@ def _tell_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
 
 
 def _tell_how_often(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
-    """Returns the first of them: a bug rather than a lesson."""
+    """Print how often a property was violated. Return the first bug, or else the first case."""
     first = min(violations, key=lambda v: not v.blame.bug)
     runs = len(summary.outcomes)
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
-        often = f"{first.property} broke in {len(violations)} of {runs} runs"
+        often = f"{first.property} was violated in {len(violations)} of {runs} runs"
         say(f"{often}, in {bugs} of them inside its model.", "bad" if bugs else "warn")
     else:
-        say(f"{first.property} broke.", "bad" if first.blame.bug else "warn")
+        say(f"{first.property} was violated.", "bad" if first.blame.bug else "warn")
     say(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
     return first
 
 
 def _reason(violation: BrokenInRun) -> str:
     if violation.blame.bug:
-        return "The run is inside the model of this property, so this is a bug."
+        return "The property's assumptions hold in this run, so this is a bug."
     _, left, missing = violation.blame
     if left:
-        return f"The run has left the model: {listed(left)}."
+        return f"The run is outside the model: {listed(left)}."
     if not missing:
-        return "It is not promised by this set-up."
-    return f"It is not promised in this model: it needs {listed(missing)}."
+        return "This set-up does not guarantee the property."
+    return f"This model does not guarantee the property, which needs {listed(missing)}."

@@ -1,15 +1,15 @@
-"""The commands, and where they are."""
+"""The table of commands, so that they can be listed without being imported."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
 
 COMPLETING = "_PLAYGROUND_COMPLETE"
-"""Set where a shell asks how a line may go on."""
+"""The environment variable that is set during shell completion."""
 
 
 class CommandEntry(NamedTuple):
-    """Where a command is, as module:function, and its line in the list of commands."""
+    """A command's location, as module:function, and its one-line help."""
 
     where: str
     help: str
@@ -18,15 +18,15 @@ class CommandEntry(NamedTuple):
 COMMANDS = {
     "open": CommandEntry("open_tui:command", ""),
     "list": CommandEntry("listing:command", "List protocols, scenarios and challenges."),
-    "explain": CommandEntry("explain:command", "Show the page of a protocol."),
+    "explain": CommandEntry("explain:command", "Describe a protocol."),
     "play": CommandEntry(
-        "play:command", "Play scenarios as plain text and check what they expect."
+        "play:command", "Play scenarios as plain text and check their expectations."
     ),
     "simulate": CommandEntry(
-        "simulate:command", "Run a protocol with random faults, and count costs."
+        "simulate:command", "Run a protocol with random faults and measure its costs."
     ),
     "search": CommandEntry(
-        "search:command", "Try everything that may happen, and find what breaks."
+        "search:command", "Search all runs within bounds for a property violation."
     ),
     "fuzz": CommandEntry("fuzz:command", "Find bugs in random runs with every allowed fault."),
     "compare": CommandEntry(
@@ -35,9 +35,9 @@ COMMANDS = {
     "course": CommandEntry(
         "course:command", "Follow a course of scenarios and pages, or list the courses."
     ),
-    "grade": CommandEntry("grade:command", "Judge saved solutions of challenges."),
+    "grade": CommandEntry("grade:command", "Grade saved solutions of challenges."),
     "lincheck": CommandEntry(
-        "lincheck:command", "Decide whether a recorded history is linearizable."
+        "lincheck:command", "Check whether a recorded history is linearizable."
     ),
     "serve": CommandEntry("serve:command", "Open the screen in a browser on this machine."),
     "check": CommandEntry(
@@ -45,10 +45,10 @@ COMMANDS = {
     ),
     "schema": CommandEntry("check:schema", "Print the JSON schema of scenario files, for editors."),
     "export": CommandEntry(
-        "export:command", "Write the run of a scenario as a picture or for other tools."
+        "export:command", "Export a scenario's run as a diagram or for other tools."
     ),
     "locate": CommandEntry(
         "locate:command", "Print where settings, journals and crash reports are kept."
     ),
-    "new": CommandEntry("new:command", "Create a protocol or scenario that already runs."),
+    "new": CommandEntry("new:command", "Create a protocol or scenario from a template."),
 }

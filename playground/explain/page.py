@@ -1,4 +1,4 @@
-"""The page of a protocol: all that there is to know of it, as data and as Markdown."""
+"""Collects the data for a protocol's page. `page_text` renders it as Markdown."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from playground.values import text
 
 @dataclass(frozen=True)
 class EventPage:
-    """A message, timer, input or output; `fields` are names and what a person calls their types."""
+    """A message, timer, input or output. `fields` maps names to descriptions of their types."""
 
     name: str
     what: str
@@ -79,7 +79,7 @@ class Parameter:
 
 @dataclass(frozen=True)
 class Cost:
-    """Of the default workload in a fair run, with this set-up."""
+    """The cost of the default workload in a fair run with one set-up."""
 
     setup: str
     messages: int
@@ -108,14 +108,14 @@ class ProtocolPage:
     source: str
 
     def report(self) -> dict[str, Any]:
-        """As a JSON object."""
+        """Return the page as a JSON object."""
         model = {name: native(value) for name, value in vars(self.model).items()}
         among = self.model.among and self.model.among.__name__
         return {**asdict(self), "model": {**model, "among": among}}
 
 
 def page(protocol: ProtocolFile) -> ProtocolPage:
-    """Raises BadInput if the protocol can't be set up."""
+    """Build a protocol's page. Raises BadInput if the protocol can't be set up."""
     session = Session(protocol)
     module = protocol.module
     roles = [r for r in protocol.roles if _is_told_here(r, module.__name__)]
@@ -152,7 +152,7 @@ def page(protocol: ProtocolFile) -> ProtocolPage:
 
 
 def _searched(name: str) -> dict[str, Any] | None:
-    """The search by which it is known that nothing breaks; None if there is none."""
+    """Return the recorded search that found no violation in this protocol, or None."""
     covered = searched().get(name)
     if covered is None:
         return None
@@ -160,13 +160,14 @@ def _searched(name: str) -> dict[str, Any] | None:
 
 
 def _is_told_here(role: type[Role], module: str) -> bool:
-    """A role of the protocol's own file, or of one that several protocols share, which has no page
-    itself: its name begins with an underscore."""
+    """Check whether a role belongs on this page: it is defined in the protocol's file, or in a
+    shared module (named with a leading underscore) that has no page of its own.
+    """
     return role.__module__ == module or role.__module__.rpartition(".")[2].startswith("_")
 
 
 def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dict[str, Any]]:
-    """What traitors of each role may do, besides to fall silent, which anybody may."""
+    """Yield each role's Byzantine strategies, except "silent", which every role has."""
     for role in roles:
         for name, strategy in protocol.strategies(role).items():
             if name != "silent" and strategy.__mro__[1] is role:
@@ -175,7 +176,7 @@ def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dic
 
 
 def _in_order(protocol: ProtocolFile) -> list[type[Event]]:
-    """As the file tells of them; those that it uses without naming come last."""
+    """Return the events in the file's order, followed by those that it uses without naming them."""
     named = list(vars(protocol.module).values())
     handled = {e for role in protocol.roles for e in role.handlers}
     vocabulary = Event.__module__  # the base classes, unless a role handles one
@@ -198,7 +199,9 @@ def _kind(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPa
 
 
 def _handles_itself(role: type[Role], event: type[Event], told: Collection[type[Role]]) -> bool:
-    """Also by a handler of a class that is not told here; not by one of another role that is."""
+    """Check whether a role handles an event, unless it inherits the handler from a role on the
+    page.
+    """
     name = role.handlers.get(event)
     return name is not None and not any(
         name in vars(base) and base in told for base in role.__mro__[1:]
@@ -206,13 +209,13 @@ def _handles_itself(role: type[Role], event: type[Event], told: Collection[type[
 
 
 def _own_doc(cls: type) -> str:
-    """Without the signature that a dataclass has for a docstring."""
+    """Return a class's own docstring, ignoring the signature that dataclasses generate."""
     doc = inspect.cleandoc(vars(cls).get("__doc__") or "")
     return "" if doc.startswith(f"{cls.__name__}(") else doc
 
 
 def _sends(role: type[Role]) -> set[str]:
-    """The names that the role's own code calls: a message is made where it is sent."""
+    """Return the names that a role's code calls. Constructing a message counts as sending it."""
     tree = ast.parse(dedent(inspect.getsource(role)))
     called = [node.func for node in ast.walk(tree) if isinstance(node, ast.Call)]
     plain = {f.id for f in called if isinstance(f, ast.Name)}
@@ -261,7 +264,7 @@ def _parameters(protocol: ProtocolFile) -> list[Parameter]:
 
 
 def _costs(protocol: ProtocolFile) -> Iterator[Cost]:
-    """Of the default set-up, and of those that differ from it in one parameter and in cost."""
+    """Yield the default set-up's cost, then that of each one-parameter change that alters it."""
     base = _cost(protocol, {})
     yield base
     for name, values in _variations(protocol):
@@ -297,7 +300,7 @@ def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
 
 
 def _scenarios(name: str) -> dict[str, str]:
-    """Those that play this protocol, with their titles."""
+    """Return the titles of this protocol's scenarios, by name."""
     of = re.compile(rf"""^protocol\s*=\s*["']{re.escape(name)}["']""", re.MULTILINE)
     return {
         lesson: scenarios.title(path)
@@ -307,44 +310,44 @@ def _scenarios(name: str) -> dict[str, str]:
 
 
 def model_sentences(model: Model) -> list[str]:
-    """The assumptions of a theory in words."""
+    """Describe a model's assumptions in sentences."""
     faults = [word for word in ("lossy", "duplicating") if word in model.links]
     links = " and ".join(faults) if faults else "reliable"
     order = "keep their order (FIFO)" if model.fifo else "arrive in any order"
     node = "node" if model.among is None else snake(model.among.__name__).replace("_", " ")
     nodes = f"1 {node} is" if model.crashes == 1 else f"{model.crashes} {node}s are"
-    back = "may come back with what is on disk" if model.recovery else "never come back"
-    liars = f"1 {node} lies" if model.byzantine == 1 else f"{model.byzantine} {node}s lie"
+    back = "may recover with their stable storage" if model.recovery else "never recover"
+    byzantine = f"1 {node} is" if model.byzantine == 1 else f"{model.byzantine} {node}s are"
     others = ", and any number of other nodes" if model.among else ""
-    else_down = "A node that crashes counts as one that lies." if model.byzantine else ""
+    else_down = "A crashed node counts as Byzantine." if model.byzantine else ""
     sentences = [
         _TIMING[model.timing],
         f"Links are {links}; messages {order}.",
         f"At most {nodes} down at a time{others}; crashed nodes {back}."
         if model.crashes
         else else_down or "No node crashes.",
-        f"At most {liars}{others}." if model.byzantine else "Nobody lies.",
+        f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
         _AUTH[model.auth],
     ]
     if model.capacity:
-        sentences.append(f"A link has room for {model.capacity} of each kind of message.")
+        sentences.append(f"A link holds at most {model.capacity} of each message kind.")
     if model.timing == "timed":
         delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
         sentences.append(f"A message takes {delay}; clocks drift by at most {text(model.drift)}.")
     if model.provides:
         provided = ", ".join(model.provides)
-        sentences.append(f"A transport gives the layers above it: {provided}.")
+        sentences.append(f"A transport provides these guarantees to the layers above: {provided}.")
     return sentences
 
 
 _TIMING = {
-    "async": "Asynchronous: a message or a step may take any time.",
-    "rounds": "Synchronous, in rounds: what is sent in a round arrives in it.",
+    "async": "Asynchronous: a message or a step may take arbitrarily long.",
+    "rounds": "Synchronous, in rounds: a message arrives in the round in which it is sent.",
     "timed": "Each node has a clock.",
 }
 _AUTH = {
     "none": "A sender may impersonate another node.",
-    "channel": "A receiver knows for certain who sent a message.",
+    "channel": "Channels are authenticated: a receiver knows the sender of each message.",
     "mac": "Messages carry authentication codes.",
     "sig": "Messages are signed.",
 }

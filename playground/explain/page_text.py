@@ -10,7 +10,7 @@ from playground.protocol.model import EVERYTHING, TRUST, Model
 
 
 def markdown(page: ProtocolPage) -> str:
-    """The whole page; its text needs no signs to be understood, so it can be read as it is."""
+    """Render a page as Markdown that is also readable as plain text."""
     parts = [
         *_doc(page),
         "## Model",
@@ -20,13 +20,13 @@ def markdown(page: ProtocolPage) -> str:
         *_section("Properties", _properties(page)),
         *_section("Setup", _setup(page)),
         "## Cost",
-        "Of the default workload, in a run without failures:",
+        "The cost of the default workload in a run without failures:",
         *_costs(page),
         *_section("Searched", _searched(page)),
         *_section("Known bugs", _bugs(page)),
         *_section("Traitors", _strategies(page)),
         *_section("Measures", _measures(page)),
-        *_section("Worth seeing", _showpieces(page)),
+        *_section("Notable situations", _showpieces(page)),
         *_section("Scenarios", _scenarios(page)),
         "## Code",
         *(part for role in page.roles for part in _role(role)),
@@ -44,13 +44,12 @@ def _doc(page: ProtocolPage) -> Iterator[str]:
 
 
 def sections(doc: str) -> Iterator[tuple[str, list[str]]]:
-    """What follows the title of a protocol's docstring: paragraphs, and sections whose label stands
-    in a column of its own:
+    """Split a protocol's docstring, after its title, into paragraphs and labelled sections:
 
-    Promise  What it says,
-             and more of it.
+    Promise  The text of the section,
+             and its continuation.
 
-    Each is its label, or "", and its lines: one, unless they have columns of their own.
+    Yield each label ("" for a paragraph) with its lines, which are joined unless they form a table.
     """
     _, _, rest = doc.partition("\n")
     for block in re.split(r"\n\s*\n", rest.strip("\n")):
@@ -81,7 +80,7 @@ _SIGNS = re.compile(r"`[^`]+`|(?<!\w)\*\w[^*]*\w\*(?!\w)|(?<= )\*(?= )|([*<\\])"
 
 
 def _escaped(string: str) -> str:
-    """Code, *words* that are marked, and a star that stands alone are what they are in Markdown."""
+    """Escape Markdown syntax, except for `code`, *emphasis* and a lone asterisk."""
     return _SIGNS.sub(lambda found: f"\\{found[1]}" if found[1] else found[0], string)
 
 
@@ -116,7 +115,7 @@ def _others(page: ProtocolPage) -> Iterator[str]:
         if k.what != "message"
     ]
     if rows:
-        yield _table(("Name", "Kind", "Fields", "Of"), rows)
+        yield _table(("Name", "Kind", "Fields", "Role"), rows)
 
 
 def _fields(kind: EventPage) -> str:
@@ -125,11 +124,10 @@ def _fields(kind: EventPage) -> str:
 
 _WHEN = {"always": "always", "between": "from step to step", "eventually": "eventually"}
 
-
 _USUAL_NEEDS = """\
-What is true *always*, or *from step to step*, holds whatever the links do and whoever crashes, as
-long as nobody forges messages, no more nodes lie than the model allows, and disks keep what is on
-them. If it needs more, it says so. What happens *eventually* needs all that the model assumes."""
+Safety properties (*always*, *from step to step*) hold under any link faults and crashes, provided
+that no message is forged, no more nodes are Byzantine than the model allows, and disks keep their
+data. Further assumptions are listed. Goals (*eventually*) need all of the model's assumptions."""
 
 
 def _properties(page: ProtocolPage) -> Iterator[str]:
@@ -144,14 +142,13 @@ def _properties(page: ProtocolPage) -> Iterator[str]:
 
 
 def _needs(p: PropertyPage, model: Model) -> str:
-    """The assumptions of a property, as far as they are not the usual ones; and whether the model
-    makes them, as it is promised only then."""
+    """Describe a property's unusual assumptions, and say so if the model does not guarantee it."""
     needs = set(p.needs)
     missing = [] if p.kind == "eventually" else [a for a in p.needs if not model.makes(a)]
     if missing:
-        return f" It is not promised here: it needs {', '.join(missing)}."
+        return f" It is not guaranteed here: it needs {', '.join(missing)}."
     if p.name in model.gives_up:
-        return " It is not promised here."
+        return " It is not guaranteed here."
     if needs in (TRUST, EVERYTHING):
         return ""
     if needs > TRUST:
@@ -182,7 +179,7 @@ def _costs(page: ProtocolPage) -> Iterator[str]:
 def _searched(page: ProtocolPage) -> Iterator[str]:
     if page.searched:
         states, command = page.searched["states"], page.searched["search"]
-        yield f"Nothing breaks within the bounds of this search, which tries {states:,} states:"
+        yield f"This search explores {states:,} states and finds no violation within its bounds:"
         yield f"`{command}`"
 
 
@@ -193,21 +190,21 @@ def _bugs(page: ProtocolPage) -> Iterator[str]:
     ]
     if lines:
         yield "\n".join(lines)
-        yield f"To see the run of one: `{page.bugs[0]['search']}`"
+        yield f"To find a counterexample: `{page.bugs[0]['search']}`"
 
 
 def _strategies(page: ProtocolPage) -> Iterator[str]:
     lines = [f"- **{s['name']}**, a {s['role']}: {_folded(s['doc'])}" for s in page.strategies]
     if lines:
         lines.append("- **silent**, any node: It stops sending.")
-        yield "`corrupt NODE STRATEGY` chooses one. Without one, it runs on and you hold its keys."
+        yield "`corrupt NODE STRATEGY` picks a strategy. Without one, you hold the node's keys."
         yield "\n".join(lines)
 
 
 def _measures(page: ProtocolPage) -> Iterator[str]:
     if page.measures:
         first = next(iter(page.measures))
-        yield f"`playground simulate {page.name} --histogram {first}` draws one."
+        yield f"`playground simulate {page.name} --histogram {first}` plots a distribution."
         yield "\n".join(f"- **{name}**: {_folded(doc)}" for name, doc in page.measures.items())
 
 
@@ -217,7 +214,7 @@ def _showpieces(page: ProtocolPage) -> Iterator[str]:
         outside = f" It is outside the model: {', '.join(s['leaves'])}." if s["leaves"] else ""
         lines.append(f"- **{s['name']}**: {_folded(s['doc'])}{outside}")
     if lines:
-        yield "On the screen `I` finds a short way to it from wherever you are."
+        yield "On the screen, `I` finds a short path from the current state to one of these."
         yield "\n".join(lines)
 
 

@@ -1,10 +1,10 @@
-"""Challenges: what is to be brought about, by which means, and whether a run has done so.
+"""Challenges: a goal, the allowed faults, and the check whether a run solves them.
 
-The goal is a line that begins a search, such as `search agreement crashes=0 forgeries=2`.  So it
-says what counts as solved and what may go wrong how often, and the search itself finds the par.
+The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
+solution and the fault budget, and running it finds the par.
 
-A move is whatever happens at a node: something arrives, a timer fires, it crashes or comes back.
-Forging or copying a message is none, but its arrival is.  A search counts in the same way.
+A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
+message is not a move, but delivering it is. Searches count the same way.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from playground.values import Map, replace
 
 MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
 FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
-"""Nobody has to be allowed these."""
+"""The commands that are always allowed."""
 
 BUDGET = {
     "crash": "crashes",
@@ -49,17 +49,18 @@ BUDGET = {
     "edit": "forgeries",
     "clock": "drifts",
 }
-"""The bound of a search that limits a word of the notation."""
+"""The search bound that limits each command."""
 
 ANY_VIOLATION = "a property is violated"
 
 COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
-"""Assumptions that a solution may leave, as far as the bounds allow the faults that do so."""
+"""Assumptions that a solution may violate, within the budget of the faults that do so."""
 
 
 class Grade(NamedTuple):
-    """How a run does; `wrong` says why it is no solution, "" if it is one.  It may have
-    `reached` the goal by means that are not allowed."""
+    """The grade of a run. `wrong` says why it is not a solution, or is "". A run may have `reached`
+    the goal with faults that are not allowed.
+    """
 
     moves: int
     par: int
@@ -68,11 +69,11 @@ class Grade(NamedTuple):
 
 
 class Task:
-    """A challenge on its protocol.  Raises BadInput for one that makes no sense."""
+    """A loaded challenge. Raises BadInput if it is invalid."""
 
     def __init__(self, file: ScenarioFile) -> None:
         if file.scenario.challenge is None:
-            raise BadInput(f"{file.path.name} is not a challenge: it has no table [challenge]")
+            raise BadInput(f"{file.path.name} is not a challenge: it has no [challenge] table")
         self.file = file
         self.challenge: Challenge = file.scenario.challenge
         begun = _begun(file)
@@ -88,7 +89,7 @@ class Task:
 
     @property
     def goal(self) -> str:
-        """What is to be brought about: "agreement is violated"."""
+        """The goal in words, such as "agreement is violated"."""
         request = self.request
         if request.verb != "search":
             return request.what
@@ -100,7 +101,7 @@ class Task:
 
     @property
     def means(self) -> str:
-        """What may go wrong how often."""
+        """The allowed faults and their limits, in words."""
         known = [name for name in BUDGETS if self.limits.get(name, 0) != 0]
         if not (self.limits["crashes"] or self.start.world.down):
             known = [name for name in known if name != "recoveries"]
@@ -141,10 +142,10 @@ class Task:
         return self.start.step < checked <= last and self._is_stuck(session)
 
     def judge(self, session: Session) -> Grade:
-        """The run that led a session of this challenge to where it is."""
+        """Grade the run that led to a session's current state."""
         first, par = self.start.step, self.challenge.par
         if session.state.step < first or session.history.at(first).world != self.start.world:
-            return Grade(0, par, "it does not begin as the challenge does")
+            return Grade(0, par, "it does not start from the challenge's initial state")
         reached = self._reached(session)
         if reached is not None and reached <= first:
             return Grade(0, par, "the goal already holds before the first move", reached=True)
@@ -154,7 +155,7 @@ class Task:
         lies = count_lies(session.history, first, first + len(done))
         wrong = next(self._overspent(done, lies), "") or next(self._outside(session, reached), "")
         if not all(_is_due(session, step) for step in asked):
-            wrong = "nobody may be asked anything else"
+            wrong = "additional inputs are not allowed"
         if self._took_too_long(session, reached):
             wrong = f"it takes longer than {self.limits['horizon']}"
         if reached is None:
@@ -162,7 +163,7 @@ class Task:
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:
-        """The grade of a shortest solution; None if the search finds none within its bounds."""
+        """Return the grade of a shortest solution, or None if the search finds none."""
         session = _begun(self.file)
         found = pursue(session, self.request)
         if found.result.violation is None:
@@ -199,7 +200,7 @@ class Task:
         return named or {p.name for p in session.properties if p.kind != "eventually"}
 
     def _took_too_long(self, session: Session, reached: int | None) -> bool:
-        """In models with clocks."""
+        """Check whether the run exceeded the time horizon, in models with clocks."""
         begun = self.start.world.time
         end = session.history.at(session.state.step if reached is None else reached).world.time
         horizon = self.limits.get("horizon")
@@ -208,7 +209,7 @@ class Task:
         return bool(end.now - begun.now > horizon)
 
     def _overspent(self, lines: Sequence[str], lies: int) -> Iterator[str]:
-        """The faults that are not allowed, or not so often."""
+        """Yield a reason for each fault that is not allowed or exceeds its limit."""
         faults = [line for line in lines if line.split()[0] not in FREE]
         budgets = [_budget(line) for line in faults]
         used = Counter(budgets) + Counter(forgeries=lies)
@@ -219,11 +220,12 @@ class Task:
             elif limit is not None and used[budget] > limit:
                 yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
         if lies > (limit := self.limits["forgeries"] or 0):
-            yield f"a strategy's lies count as forgeries: it uses {lies}, and the limit is {limit}"
+            yield f"its strategies forge {lies} of their messages, and the limit is {limit}"
 
     def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
-        """What the search for the par never does, such as to end a round before its messages have
-        arrived.  Where there are traitors, only they forge."""
+        """Yield a reason for each step that the search for the par would never take, such as ending
+        a round before its messages arrive. With Byzantine nodes, only they may forge.
+        """
         traitors = self.limits["traitors"] or self.start.world.corrupt
         allowed = COUNTED if traitors else COUNTED | {"auth"}
         last = session.state.step if reached is None else reached
@@ -233,7 +235,7 @@ class Task:
 
 
 def _begun(file: ScenarioFile, script: bool = True) -> Session:
-    """A session of its own, after the script or before it."""
+    """Return a new session of the challenge, after its script or before it."""
     playback = Playback(file)
     for _ in playback.play(None if script else 0):
         pass
@@ -247,20 +249,20 @@ def _states(session: Session, since: int) -> Iterator[State]:
 
 
 def _budget(line: str) -> str:
-    """The bound that limits this line; "" if none allows it.  Links copy a message only for its
-    own receiver."""
+    """Return the bound that limits a line, or "". A replay to another receiver is a forgery."""
     verb = line.split()[0]
     return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
 
 
 def _is_move(line: str) -> bool:
-    """A crash in the middle of a step is one move with it."""
+    """Check whether a line is a move. A crash within a step is part of that step's move."""
     return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
 
 
 def _crashes_after_all(session: Session, first: int, last: int) -> int:
-    """How many crashes "in the middle" of the steps after `first` let all effects happen.  Those
-    are plain crashes, and moves of their own."""
+    """Count the mid-step crashes after `first` that suppress no effect. They are ordinary crashes,
+    and so count as moves.
+    """
     history, count = session.history, 0
     for step, result in history.walk(first + 1, last):
         again = isinstance(history.deed(step), CrashInStep)
@@ -277,5 +279,5 @@ def _effects(step: Step) -> int:
 
 
 def _is_due(session: Session, step: int) -> bool:
-    """Is this the next input of a client that the challenge has given several?"""
+    """Check whether a step submits the next input in a client's sequence from the challenge."""
     return session.history.deed(step) in next_inputs(session.history.at(step - 1).world)

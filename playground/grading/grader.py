@@ -1,4 +1,4 @@
-"""Decides which challenge judges each file, and makes one row of whatever happens."""
+"""Matches each submission to its challenge, and turns every outcome into a gradebook row."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ PROOF_FACTOR = 3
 """The search for a par may use this multiple of a solution's time and memory."""
 
 MAX_REASON = 400
-"""Reasons quote the submission, which may have lines of any length."""
+"""The maximum length of a reason, which may quote a submission's lines of any length."""
 
 
 def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> list[Row]:
@@ -43,7 +43,7 @@ def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> 
 
 
 def warnings(rows: Sequence[Row]) -> list[str]:
-    """Name the arguments that judged solutions: a shell pattern may have matched a student's."""
+    """Warn about challenges among the arguments: a shell pattern may have matched a student's."""
     given = {row.file for row in rows if row.kind == "challenge"} - scenarios.installed().keys()
     judged = Counter(row.judged_by for row in rows if row.kind == "solution")
     return [

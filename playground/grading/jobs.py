@@ -36,7 +36,7 @@ class Contents(NamedTuple):
 
 
 class Challenge(NamedTuple):
-    """A challenge that may judge solutions. Only a `trusted` one may load Python files."""
+    """A challenge to grade against. Only a `trusted` one may load Python files."""
 
     name: str
     path: Path
@@ -44,7 +44,7 @@ class Challenge(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """`why` is "" for a valid solution or a proven par."""
+    """The result of a job. `why` is "" for a valid solution or a verified par."""
 
     moves: int | None
     par: int

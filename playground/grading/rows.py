@@ -17,11 +17,11 @@ _NOT_TEXT = re.compile(
     rf"|(?=.*\d)(?:[\d\s.,:/%$()e+-])*(?:{_MONTH}[\d\s.,/-]*)?)",
     re.IGNORECASE,
 )
-"""What a spreadsheet would read as a formula, a truth value, a number or a date."""
+"""Matches cells that a spreadsheet would read as a formula, a truth value, a number or a date."""
 
 
 class Row(NamedTuple):
-    """The result for one file; `why` is "" if all is well.
+    """The result for one file; `why` is "" on success.
 
     `challenge` is the short name, and `judged_by` the path or installed name, of its challenge.
     """

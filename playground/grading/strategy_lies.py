@@ -1,4 +1,4 @@
-"""Counts the messages that a traitor's strategy sends and its honest code would not have sent.
+"""Counts the messages that a Byzantine strategy sends but the honest code would not.
 
 A strategy may falsify its state now and send it later through an unchanged handler. So an honest
 copy of the node receives the same events from the moment of corruption, and the sends are compared.
@@ -18,7 +18,7 @@ from playground.values import Map, replace
 
 
 def count_lies(history: History, first: int, last: int) -> int:
-    """Count the lies in the steps after `first`, by strategies that were chosen in those steps."""
+    """Count the messages forged after step `first` by strategies that were chosen since."""
     honest: dict[Pid, Role] = {}
     lies: dict[int, int] = {}
     world = history.at(first).world

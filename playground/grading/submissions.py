@@ -19,7 +19,7 @@ CLUTTER = re.compile(
     rf"|index\.html|.*{_ATTEMPT}\.txt",
     re.IGNORECASE,
 )
-"""What operating systems, archivers and learning platforms add to a download."""
+"""Matches the files that operating systems, archivers and learning platforms add to a download."""
 
 STUDENT = (
     re.compile(r"(.+)_\d+_assignsubmission_"),  # Moodle

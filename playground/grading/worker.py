@@ -33,7 +33,7 @@ after this multiple of its limit."""
 
 
 class Limits(NamedTuple):
-    """What one file may use; `memory` is in bytes."""
+    """The resource limits for one file. `memory` is in bytes."""
 
     seconds: float
     steps: int

@@ -1,4 +1,4 @@
-"""What was typed on the command line, also in earlier sessions: newest last."""
+"""The history of the screen's command line, kept across sessions."""
 
 from __future__ import annotations
 
@@ -9,16 +9,16 @@ from pathlib import Path
 from playground.folders import state_folder
 
 KEPT = 500
-"""How many lines are kept."""
+"""The maximum number of lines in the history."""
 
 
 def path() -> Path:
-    """The user's state folder of the system."""
+    """Return the path of the history file, in the user's state folder."""
     return state_folder() / "typed.txt"
 
 
 def typed() -> list[str]:
-    """Nothing, if nothing can be read."""
+    """Return the saved lines, oldest first, or [] if the file can't be read."""
     try:
         lines = path().read_text(encoding="utf-8").splitlines()
     except (OSError, UnicodeDecodeError):
@@ -27,7 +27,7 @@ def typed() -> list[str]:
 
 
 def keep(lines: list[str]) -> None:
-    """If the disk refuses, they are known to this session alone."""
+    """Save the history, ignoring disk errors."""
     file = path()
     with suppress(OSError):
         file.parent.mkdir(parents=True, exist_ok=True)

@@ -1,7 +1,7 @@
 """The journal: every command goes to disk at once, so a killed terminal loses nothing.
 
-A journal is a text file: a line of JSON that says what is played, then one command a line in the
-notation.  A line that was cut short by a crash counts as not written.
+A journal is a text file with a JSON header that describes the session, followed by one command per
+line. A line that a crash truncated is ignored.
 """
 
 from __future__ import annotations
@@ -28,18 +28,19 @@ from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
 
 KEPT = 20
-"""So many journals are kept; older ones go when a new one begins, unless they are still written."""
+"""The number of journals to keep. Starting a new one deletes older ones that are not in use."""
 
 
 class Journal:
-    """Writes down what a session does.  If the disk refuses, the session goes on without, and
-    `problem` says why."""
+    """Records a session's commands. After a disk error the session continues without a journal, and
+    `problem` gives the reason.
+    """
 
     def __init__(self, path: Path, problem: str | None = None) -> None:
         self.path = path
         self.problem = problem
         self._file: int | None = None
-        self._least = 1  # so many lines are not worth keeping
+        self._least = 1  # a journal with at most this many lines is deleted on close
 
     @classmethod
     def begin(
@@ -49,8 +50,7 @@ class Journal:
         where: Path | None = None,
         past: Iterable[str] = (),
     ) -> Journal:
-        """A new journal of this session, which has done `past` so far; in `where` (by default the
-        user's data folder)."""
+        """Start a journal with the lines in `past`, in `where` or else the user's data folder."""
         where = where or folder()
         journal = cls(where / _new_name())
         try:
@@ -71,19 +71,20 @@ class Journal:
 
     @classmethod
     def go_on(cls, resumed: Resumed) -> Journal:
-        """Goes on writing the journal that a session was resumed from; a new one, if that one says
-        more than could be carried out again, or if another session goes on with it."""
+        """Continue the journal of a resumed session. Start a new one if the old one was only partly
+        replayed or another session is using it.
+        """
         journal = cls(resumed.path)
         if not resumed.problem and journal._open():
             journal._cut_torn_line()
             resumed.session.listeners.append(journal._write)
             return journal
         new = cls.begin(resumed.session, resumed.playback, resumed.path.parent, resumed.lines)
-        new._least += len(resumed.lines)  # the old one says more
+        new._least += len(resumed.lines)  # the old journal already has these lines
         return new
 
     def script(self, done: int, first: int) -> None:
-        """So many steps of the script are done now; the last began after the step `first`."""
+        """Record that `done` script steps are executed, the last one after session step `first`."""
         self._write(f"{SCRIPT}{done} {first}")
 
     def join(self, first: int) -> None:
@@ -108,17 +109,16 @@ class Journal:
                 self.path.unlink()
 
     def close(self) -> None:
-        """Nothing more will be written; a journal without a command of its own is not worth
-        keeping."""
+        """Close the journal, and delete it if it has no commands of its own."""
         if self._file is not None:
             os.close(self._file)
             self._file = None
-            with suppress(OSError):  # somebody else may have taken it away
+            with suppress(OSError):  # another process may have deleted it
                 if self.path.read_bytes().count(b"\n") <= self._least:
                     self.path.unlink()
 
     def _open(self) -> bool:
-        """Is it ours alone?"""
+        """Open and lock the file, and return whether that succeeded."""
         try:
             flags = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0)
             self._file = os.open(self.path, flags, 0o600)
@@ -133,7 +133,7 @@ class Journal:
         return True
 
     def _cut_torn_line(self) -> None:
-        """What a crash cut short has no end, and would spoil the next line."""
+        """Remove a truncated last line, which would corrupt the next one."""
         assert self._file is not None
         try:
             if self.path.is_file():
@@ -156,7 +156,9 @@ class Journal:
             self._give_up(error)
 
     def _give_up(self, error: OSError) -> None:
-        self.problem = f"the journal {self.path} can't be written ({error.strerror}); play goes on"
+        self.problem = (
+            f"the journal {self.path} can't be written ({error.strerror}); play continues"
+        )
 
 
 def _new_name() -> str:
@@ -164,19 +166,21 @@ def _new_name() -> str:
 
 
 class Resumed(NamedTuple):
-    """A session as its journal left it; `problem` says why it ends before the journal does, such as
-    a protocol that has changed since."""
+    """A session restored from its journal. `problem` says why the replay stopped early, for example
+    because the protocol has changed.
+    """
 
     path: Path
     session: Session
     playback: Playback | None
-    lines: list[str]  # that were carried out again
+    lines: list[str]  # the lines that were replayed
     problem: str | None
 
 
 def resuming(path: Path) -> LongTask[Resumed]:
-    """Carries out again what a journal says; stopped, it comes to what was carried out by then.
-    Raises BadInput if the journal can't be read."""
+    """Return a task that replays a journal. If stopped, its result is the session so far. Raises
+    BadInput if the journal can't be read.
+    """
     try:
         about, lines = read(path)
     except (OSError, ValueError) as error:
@@ -194,7 +198,7 @@ def _again(
     session.listeners.append(told.append)
     try:
         yield 0
-        for at, line in enumerate(lines):  # noqa: B007 - it is told where this ends
+        for at, line in enumerate(lines):  # noqa: B007 - `at` is used after the loop
             if not line.isascii() and DAMAGED.search(line):
                 raise BadInput(f"{line!a} is damaged")
             if line.startswith(SCRIPT):
@@ -222,7 +226,7 @@ def _refuse(_: int, error: BadInput) -> None:
 
 
 def _mark(playback: Playback | None, line: str) -> None:
-    """So far the script was done there."""
+    """Restore the position in the script from a journal line."""
     place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT))
     if place is None:
         raise BadInput(f"{line!r} is not a valid journal line")
@@ -231,7 +235,7 @@ def _mark(playback: Playback | None, line: str) -> None:
 
 
 def _weight(line: str) -> int:
-    """About how many steps it takes, told without reading it as a command."""
+    """Estimate the steps of a line without parsing it."""
     if line.startswith((SCRIPT, JOIN)):
         return 0
     run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)
@@ -239,7 +243,7 @@ def _weight(line: str) -> int:
 
 
 def resume(path: Path) -> Resumed:
-    """The session of a journal, as it was after its last whole line.  Raises BadInput."""
+    """Restore a session up to the last complete line of its journal. Raises BadInput."""
     resumed = resuming(path).finish()
     assert resumed is not None, "it was not stopped"
     return resumed
@@ -288,7 +292,7 @@ def _header(session: Session, playback: Playback | None) -> dict[str, Any]:
 
 
 def _opened(about: dict[str, Any]) -> tuple[Session, Playback | None]:
-    """The scenario comes from the journal itself: its file may have changed since."""
+    """Create the session for a header. Use its copy of the scenario, as the file may differ."""
     try:
         if about["scenario"]:
             playback = Playback(scenario.parse(about["source"], Path(about["scenario"])))

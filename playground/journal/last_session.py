@@ -1,4 +1,4 @@
-"""The journals that earlier sessions left, for a menu that does not wait until one can be read."""
+"""Lists the journals of earlier sessions without importing the engine, to keep the menu fast."""
 
 from __future__ import annotations
 
@@ -14,23 +14,24 @@ from playground.journal.locks import try_lock
 from playground.values import Record
 
 SCRIPT = "# script "
-"""Begins a line that says how many steps of the scenario's script were done by then, and after
-which step of the session the last of them began."""
+"""The prefix of a line with the number of executed script steps, and the session step after which
+the last of them began.
+"""
 
 JOIN = "# join "
-"""Begins a line that says that all steps after the given one belong to one user command."""
+"""The prefix of a line that joins all steps after the given one into one user command."""
 
 DAMAGED = re.compile("[\udc80-\udcff]")
-"""What stands for a byte that is no text."""
+"""Matches the surrogates that stand for bytes that are not valid UTF-8."""
 
 
 def folder() -> Path:
-    """Where journals are kept: the user's data folder of the system."""
+    """Return the folder of journals, in the user's data folder."""
     return data_folder() / "journals"
 
 
 class LastSession(Record):
-    """A journal that is left from an earlier session."""
+    """A summary of an earlier session's journal."""
 
     path: Path
     title: str
@@ -39,12 +40,12 @@ class LastSession(Record):
 
 
 def left(where: Path | None = None) -> LastSession | None:
-    """The newest journal that an earlier session left, unless there is none."""
+    """Return the newest journal of an earlier session, or None."""
     return next(all_left(where), None)
 
 
 def all_left(where: Path | None = None) -> Iterator[LastSession]:
-    """The journals that earlier sessions left, newest first."""
+    """Yield the journals of earlier sessions, newest first."""
     for path in sorted((where or folder()).glob("*.journal"), reverse=True):
         try:
             about, lines = read(path)
@@ -58,8 +59,9 @@ def all_left(where: Path | None = None) -> Iterator[LastSession]:
 
 
 def read(path: Path) -> tuple[dict[str, Any], list[str]]:
-    """What a journal is about, and its whole lines: one that a crash cut short has no end, and
-    bytes that are no text are `DAMAGED`.  Raises OSError or ValueError."""
+    """Return a journal's header and complete lines. Invalid bytes match `DAMAGED`. Raises OSError
+    or ValueError.
+    """
     text = path.read_bytes().decode("utf-8-sig", "surrogateescape")
     whole, _, _torn = text.rpartition("\n")
     if not whole.strip():
@@ -76,5 +78,5 @@ def alive(path: Path) -> bool:
     try:
         with path.open("rb") as file:
             return not try_lock(file.fileno(), shared=True)
-    except OSError:  # it is gone
+    except OSError:  # the file was deleted
         return False

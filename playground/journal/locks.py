@@ -1,4 +1,4 @@
-"""File locks that end with their process, by which sessions recognize journals in use."""
+"""File locks that mark journals as in use. They are released when their process exits."""
 
 from __future__ import annotations
 
@@ -28,7 +28,9 @@ else:
 
 
 def try_lock(file: int, shared: bool = False) -> bool:
-    """Return False if another session holds the file. Where locks don't work, none does."""
+    """Try to lock a file, and return False if another session holds it. Without lock support,
+    succeed.
+    """
     try:
         _lock(file, shared)
     except OSError as error:

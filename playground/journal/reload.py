@@ -34,8 +34,9 @@ from playground.values import replace, text
 
 
 class Move(NamedTuple):
-    """One of the user's commands; or commands that are read from the files again (`scripted`): a
-    step of the script or, without a script, the workload."""
+    """One user command, or a group that is read again from the files (`scripted`): a script step
+    or, without a script, the workload.
+    """
 
     start: Position
     entries: Sequence[Entry]
@@ -47,7 +48,7 @@ class Move(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """Where a moment of the old run lies in the new one, or where and why the replay stopped."""
+    """The new position of a step of the old run, or where and why the replay stopped."""
 
     position: Position
     problem: str = ""
@@ -77,7 +78,7 @@ def moves_of(session: Session, playback: Playback | None) -> list[Move]:
 
 
 def _scripted(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
-    """The last step and the commands of each scripted move, including undone ones."""
+    """Return the last step and the commands of each scripted move, including undone ones."""
     if playback is None:
         lines = workload(session)
         return [(len(lines), lines)]
@@ -111,7 +112,7 @@ def _reload(old: Session, script: Playback | None, moves: Sequence[Move]) -> Par
 
 
 def _overrides(session: Session) -> Assumptions:
-    """The assumptions in which a session differs from its protocol, as a comparison's lane may."""
+    """Return the assumptions that a session overrides, as a comparison's lane may."""
     models = session.world.rules.model, session.protocol.model(session.nodes)
     used, default = (msgspec.structs.asdict(assumptions_of(model)) for model in models)
     return Assumptions(**{name: value for name, value in used.items() if value != default[name]})
@@ -236,14 +237,14 @@ class Replay:
 
 
 def _only_travels(move: Move) -> bool:
-    """Whether a move to a known moment is navigation, unlike a bookmark or an idle `finish`."""
+    """Check whether a move to a known step is navigation, unlike a bookmark or an idle `finish`."""
     return move.start != move.end or isinstance(move.entries[0].command, c.GoToCommand)
 
 
 def _counterpart(
     command: c.Command, name: str, old: Envelope, candidates: Iterable[InFlightMessage]
 ) -> str:
-    """The id of the candidate that is most like the old message.  Raises BadInput."""
+    """Return the id of the candidate most similar to the old message. Raises BadInput."""
     kind, content = type(old.message).__name__, text(old.message)
     alike = [
         f

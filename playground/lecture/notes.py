@@ -1,4 +1,4 @@
-"""What a lecturer needs at each place of a lecture: notes, the answer, and what comes next."""
+"""The speaker notes for each point of a lecture: notes, the answer, and what comes next."""
 
 from __future__ import annotations
 
@@ -18,7 +18,9 @@ Script = Scenario | Comparison
 
 
 class LectureNotes(NamedTuple):
-    """`plan` says where in the lecture this is; its part should begin after `minute` minutes."""
+    """The notes for one point of a lecture. `plan` describes the position in the course, and
+    `minute` is the planned start of the current part.
+    """
 
     title: str
     plan: str
@@ -28,7 +30,7 @@ class LectureNotes(NamedTuple):
 
 
 def notes_at(here: LecturePlace) -> LectureNotes:
-    """Raises BadInput, or IndexError if a file has become shorter since the lecture opened it."""
+    """Build the notes for a position. Raises BadInput, or IndexError if a file has since shrunk."""
     if not (here.script or here.course):
         return LectureNotes("", "", [line("This run has no script, and so no notes.")], [])
     place = CoursePlace(course.load(Path(here.course)), here.part) if here.course else None
@@ -55,11 +57,10 @@ def _script(path: Path) -> Script:
 
 
 def _present(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
-    """What only the lecturer sees comes first.  The narration follows, for one who stands with
-    the screen behind them."""
+    """Yield the private notes first, then the narration, as the lecturer may not see the screen."""
     if not done:
         asking = [str(n + 1) for n in range(len(script.step)) if script.step[n].ask]
-        yield _labelled("the point", script.lesson or script.title)
+        yield _labelled("key idea", script.lesson or script.title)
         yield _labelled("steps with a vote", ", ".join(asking))
         yield _labelled("in this part", of_part)
         return
@@ -70,7 +71,7 @@ def _present(script: Script, done: int, of_part: str) -> Iterator[list[Line]]:
         yield [*_labelled("the question", step.ask.question), answer]
     yield _labelled("in this part", of_part)
     if done == len(script.step):
-        yield _labelled("the point", script.lesson)
+        yield _labelled("key idea", script.lesson)
     if step.say:
         yield _labelled("on the screen", step.say)
     else:
@@ -96,17 +97,17 @@ def _next_part(place: CoursePlace | None) -> list[Line]:
 
 
 def _plan(place: CoursePlace) -> str:
-    """When this part should begin and end."""
+    """Describe the current part and its planned start and end."""
     parts, end = len(place.file.course.part), place.began + place.part.minutes
     return f"part {place.number + 1} of {parts}, {place.began}′ to {end}′"
 
 
 def _labelled(label: str, text: str) -> list[Line]:
-    """Nothing if there is no text."""
+    """Return the text with a label in front, or [] if it is empty."""
     lines = paragraphs(text)
     return [line((f"{label}: ", "dim"), *lines[0]), *lines[1:]] if lines else []
 
 
 def _apart(*blocks: list[Line]) -> list[Line]:
-    """With an empty line between them."""
+    """Join the non-empty blocks with blank lines."""
     return [each for block in blocks if block for each in (line(""), *block)][1:]

@@ -1,4 +1,4 @@
-"""The current place of a lecture, in a file that its notes and its audience follow."""
+"""The current position of a lecture, stored in a file that other terminals follow."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from playground.journal.last_session import alive
 from playground.journal.locks import try_lock
 
 HOURS = 4
-"""A lecture that continues after so long a break restarts its clock."""
+"""The length of a break, in hours, after which a lecture restarts its clock."""
 
 _locks: dict[Path, int] = {}
 """The lock files that this process holds as a lecturer, until it exits."""
 
 
 class Look(NamedTuple):
-    """What the lecturer has chosen to show.  The notes are never part of it.
+    """The lecturer's display settings, which followers mirror.  They never include the notes.
 
     alone     the pane that fills the screen, or ""
     nodes     whether the nodes are shown; None leaves it to the layout
@@ -42,18 +42,18 @@ class Look(NamedTuple):
 
 
 class LecturePlace(NamedTuple):
-    """What a lecture shows.
+    """A position in a lecture, with everything needed to mirror its screen.
 
     script    the file that is played; "" for a page of a course, and for a run without a script
-    step      of the script, counted from 1; 0 before it begins
-    course    its file, and `part` of it, counted from 0; "" if there is none
+    step      the script step, counted from 1; 0 before the first
+    course    the course file, or ""; `part` is counted from 0
     told      whether the answer has been shown
     detour    the commands that a comparison has run since that step; "" is a step of the script
     diverged  whether a single run has left the script
-    journal   that of a single run, whose first `size` bytes lead to this place
+    journal   the journal of a single run; its first `size` bytes lead to this position
     since     the step after which changes are marked
     votes     pairs of a choice and its count
-    paused    the lecturer has gone on to something else
+    paused    whether the lecturer has switched to another screen
     """
 
     script: str
@@ -76,7 +76,7 @@ def file() -> Path:
 
 
 def tell(here: LecturePlace) -> None:
-    """Publish the place of this process's lecture, which goes on even if that fails."""
+    """Publish the position of this process's lecture, ignoring disk errors."""
     path, now = file(), time.time()
     before, began = _last() or (None, now)
     if before is None or (before.course or before.script) != (here.course or here.script):
@@ -100,7 +100,7 @@ def pause() -> None:
 
 
 def read() -> tuple[LecturePlace, float] | None:
-    """Return the place of the lecture and when it began; None unless its app is still running."""
+    """Return the lecture's position and start time, or None if its app has exited."""
     return _last() if alive(_lock_file()) else None
 
 

@@ -1,6 +1,6 @@
 """Conditions: `p1.phase == done`, `agreement violated`, `a1 down and Promise in flight` ...
 
-A run waits for them, and a search looks for a way to them.
+`until` runs until one holds, and `way` searches for a path to one.
 """
 
 from __future__ import annotations
@@ -30,9 +30,12 @@ BLIND = "it sees when a message is sent, not how long it stays in flight"
 
 
 class Condition(NamedTuple):
-    """A condition in words, of a state of the session, and as a property for a search that begins
-    at the present moment: `true` is its check, and `sees` what that looks at.  What a search can't
-    see has no check, and `why_not` says so."""
+    """A parsed condition.
+
+    `holds` evaluates it on a session's state. `true` evaluates it in a search from the current
+    state, with the observations `sees`. If a search can't evaluate it, `true` is None and `why_not`
+    gives the reason.
+    """
 
     words: str
     holds: Callable[[State], bool]
@@ -41,7 +44,7 @@ class Condition(NamedTuple):
     why_not: str = ""
 
     def goal(self) -> Property:
-        """Raises BadInput if a search can't see it."""
+        """Return the condition as a property. Raises BadInput if a search can't evaluate it."""
         if self.true is None:
             raise BadInput(f"a search can't look for {self.words}: {self.why_not}")
         return Property(self.words, "always", self.true, sees=self.sees, doc=self.words)
@@ -49,7 +52,7 @@ class Condition(NamedTuple):
 
 @dataclass(frozen=True)
 class FromHere(Observation[Any]):
-    """What another observation sees from the present moment on: also what it has seen before."""
+    """Observes the same events as another observation, but only from the current state on."""
 
     of: Observation[Any]
 
@@ -58,7 +61,7 @@ class FromHere(Observation[Any]):
 
 
 def read(session: Session, wanted: str) -> Condition:
-    """What a condition says; several may be joined by "and".  Raises BadInput."""
+    """Parse a condition, or several joined by "and". Raises BadInput."""
     wanted = wanted.strip()
     parts = [_read(session, part) for part in parted(wanted, "and")]
     return parts[0] if len(parts) == 1 else _all(wanted, parts)
@@ -77,7 +80,7 @@ def _read(session: Session, wanted: str) -> Condition:
 
 
 def examples(session: Session) -> str:
-    """Conditions that make sense here: "p1.phase == idle, Prepare in flight, p1 down ..."."""
+    """Return example conditions for this session: "p1.phase == idle, Prepare in flight, ..."."""
     nodes, events = session.world.nodes, session.protocol.events
     fields = (f"{name_text(p)}.{n} == {short(v)}" for p in nodes for n, v, _ in variables(nodes[p]))
     kinds = (f"{name} in flight" for name, event in events.items() if issubclass(event, Message))
@@ -119,7 +122,7 @@ def _field(session: Session, words: str, what: str, sign: str, value: str) -> Co
         return comparison.holds(state) == equal
 
     if not comparison.of_node:
-        return Condition(words, holds, None, why_not="it sees the fields of nodes alone")
+        return Condition(words, holds, None, why_not="it sees only the fields of nodes")
 
     def true(system: System) -> Verdict:
         nodes = (node for node in system.all(kind) if node.pid == pid)
@@ -129,7 +132,7 @@ def _field(session: Session, words: str, what: str, sign: str, value: str) -> Co
 
 
 def _in_flight(session: Session, words: str, kind: str, none: bool) -> Condition:
-    """A search sees what is sent: from then on it is in flight."""
+    """Build an "in flight" condition. A search treats a message as in flight once it is sent."""
     known = {name.lower(): event for name, event in session.protocol.events.items()}
     known |= {event.label.lower(): event for event in session.protocol.events.values()}
     event = known.get(kind.lower())
@@ -187,7 +190,7 @@ def _property(session: Session, words: str, name: str, word: str) -> Condition:
     if goal != (word == "reached"):
         return Condition(words, holds, None, why_not=f"{wanted.name} is never {word}")
     if wanted.kind == "between":
-        return Condition(words, holds, None, why_not=f"say search {wanted.name}")
+        return Condition(words, holds, None, why_not=f"use search {wanted.name} instead")
     if goal:
         return Condition(words, holds, wanted, wanted.sees)
     return Condition(words, holds, lambda system: not wanted(system), wanted.sees)

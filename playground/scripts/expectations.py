@@ -1,15 +1,15 @@
-"""What a scenario expects: read, checked for sense, and compared with the present moment.
+"""Validates a scenario's expectations and compares them with the current state.
 
-"p1.n" = "(1, p1)"        a field of a node, in the notation; "p1.output" is what it told last
-"p1.clock" = "5.5"        what its clock shows, where there is time
+"p1.n" = "(1, p1)"        a node's field, in the notation; "p1.output" is its last output
+"p1.clock" = "5.5"        its local time, in models with clocks
 p1 = "down"               a node is up or down
-agreement = "holds"       a property, by its name or an id of the sheet
-in_flight = {Accept = 3}  messages in flight; of these kinds, or in all if it is a number
+agreement = "holds"       a property's verdict, by its name or one of its ids
+in_flight = {Accept = 3}  messages in flight, by kind or as a total
 messages = {Prepare = 6}  messages sent so far
 total = 15                a cost: total, delays, first_decision, stable_writes, write_delays
-outside = ["auth"]        exactly these assumptions were left; or how: "forged Accept"
-refused = ["tick"]        lines of the notation that can't be carried out now
-detector = ["Omega"]      exactly these classes of detectors may have told what was told so far
+outside = ["auth"]        exactly these assumptions were violated; or how: "forged Accept"
+refused = ["tick"]        lines of the notation that can't be executed now
+detector = ["Omega"]      exactly these detector classes fit the outputs so far
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ COUNTS = ("in_flight", "messages")
 LISTS = ("outside", "refused", "detector")
 COSTS = ("total", "delays", "first_decision", "stable_writes", "write_delays")
 SUMS = (*COUNTS, *LISTS, *COSTS)
-"""What is asked of the whole system, also where a node is called so."""
+"""The keys that refer to the whole system, even if a node has the same name."""
 
 WORDS: dict[str, tuple[Word, ...]] = {
     "always": ("holds", "violated"),
@@ -44,7 +44,7 @@ WORDS: dict[str, tuple[Word, ...]] = {
 
 
 class Expectation(Record):
-    """What a scenario says must be true, and what is.  `step` counts from 1; 0 is the end."""
+    """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario."""
 
     step: int
     what: str
@@ -54,7 +54,7 @@ class Expectation(Record):
 
 
 def flat(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
-    """The expectations of a table; `p1.n` without quotes is a table in a table for TOML."""
+    """Yield the expectations of a table, flattening an unquoted `p1.n`, which TOML nests."""
     for what, wanted in expected.items():
         if what in session.world.nodes and isinstance(wanted, Mapping):
             yield from ((f"{what}.{field}", value) for field, value in wanted.items())
@@ -63,7 +63,7 @@ def flat(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, A
 
 
 def check(session: Session, what: str, expected: Any) -> None:
-    """Raises BadInput if this makes no sense here, whatever the moment."""
+    """Raise BadInput if an expectation is invalid in every state of this session."""
     if what in COUNTS:
         for kind, n in _table(what, expected).items():
             session.protocol.event(Message, kind)
@@ -84,7 +84,7 @@ def check(session: Session, what: str, expected: Any) -> None:
 
 
 def compare(session: Session, step: int, what: str, expected: Any) -> list[Expectation]:
-    """One expectation and the present moment.  Raises BadInput if it makes no sense."""
+    """Compare an expectation with the current state. Raises BadInput if it is invalid."""
     check(session, what, expected)
     if what == "in_flight":
         return _counts(session, step, what, expected, _in_flight(session))
@@ -154,7 +154,7 @@ def _one_of(what: str, expected: Any, words: tuple[str, ...]) -> None:
 
 def _number(what: str, expected: Any) -> None:
     if type(expected) is not int or expected < 0:
-        raise BadInput(f"{what} is a count, not {text(expected)}")
+        raise BadInput(f"{what} should be a count, not {text(expected)}")
 
 
 def _table(what: str, expected: Any) -> Mapping[str, Any]:
@@ -167,7 +167,7 @@ def _table(what: str, expected: Any) -> Mapping[str, Any]:
 
 
 def _assumption(entry: str) -> None:
-    """An assumption, or in words how one was left; what looks like a slip of a name is one."""
+    """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
     names = get_args(Assumption)
     near = nearest(entry, names)
     if near and near != entry.lower() and " " not in entry.strip():
@@ -175,7 +175,7 @@ def _assumption(entry: str) -> None:
 
 
 def _compared(session: Session, what: str, expected: Any) -> FieldCondition:
-    """A field of a node, and what it is expected to be."""
+    """Parse an expectation about a node's field."""
     pid, field = node_and_field(session, what) or ("", "")
     return compared(session, pid, field, expected if isinstance(expected, str) else text(expected))
 
@@ -194,7 +194,7 @@ def _in_flight(session: Session) -> Counter[str]:
 def _counts(
     session: Session, step: int, what: str, expected: Any, got: Mapping[str, int]
 ) -> list[Expectation]:
-    """Of each kind that is named, by its name or its label; an empty table means none at all."""
+    """Compare message counts by kind (name or label) or in total. An empty table expects none."""
     total = sum(got.values())
     if not expected or isinstance(expected, int):
         wanted = expected or 0
@@ -207,7 +207,7 @@ def _counts(
 
 
 def _outside(session: Session, step: int, expected: list[str]) -> Expectation:
-    """Each entry names an assumption, or says how it was left; all that was left must be named."""
+    """Compare the violated assumptions. Each must be listed, by its name or by its description."""
     left = {o.breach for o in session.state.outside}
     wanted = [e.lower() for e in expected]
     ok = all(b.assumption in wanted or b.what.lower() in wanted for b in left) and all(
@@ -217,13 +217,13 @@ def _outside(session: Session, step: int, expected: list[str]) -> Expectation:
 
 
 def _refused(session: Session, step: int, line: str) -> Expectation:
-    """A line of the notation that can't be carried out now, and why."""
+    """Check that a line of the notation is refused in the current state."""
     why = session.refusal(line)
     return Expectation(step, "refused", line, why or "possible", why is not None)
 
 
 def _detector(session: Session, step: int, expected: list[str]) -> Expectation:
-    """The classes of detectors whose outputs these may be."""
+    """Compare the detector classes that fit the outputs so far."""
     got = classes(scenes(session.history))
     ok = set(got) == set(expected)
     return Expectation(step, "detector", _listed(expected), _listed(list(got)), ok)

@@ -1,4 +1,4 @@
-"""What a node's field is compared with: `p1.phase == done`, `"p1.n" = "(1, p1)"`."""
+"""Comparisons of a node's field with a value: `p1.phase == done`, `"p1.n" = "(1, p1)"`."""
 
 from __future__ import annotations
 
@@ -19,9 +19,11 @@ from playground.values import text
 
 
 class FieldCondition(NamedTuple):
-    """A field of a node, `path` being the way to its layer, and the value that it should have.
-    Unless the node has such fields itself, "output" is what it told last, and "clock" the time by
-    its clock, where there is any: then it is not `of_node`."""
+    """A node's field, in the layer at `path`, and its expected value.
+
+    Unless the node has fields with these names, "output" is its last output and "clock" its local
+    time. `of_node` is False for those two.
+    """
 
     pid: Pid
     path: Path
@@ -29,10 +31,10 @@ class FieldCondition(NamedTuple):
     wanted: Any
     kind: Any = str
     of_node: bool = True
-    printed: str | None = None  # how the wanted output prints, however it was typed
+    printed: str | None = None  # the expected output in canonical form
 
     def now(self, state: State) -> Any:
-        """What the field holds, or None if its layer is not there."""
+        """Return the field's current value, or None if its layer does not exist."""
         if self.of_node:
             return self.of(state.world.nodes[self.pid])
         if self.name == "clock":
@@ -41,18 +43,18 @@ class FieldCondition(NamedTuple):
         return text(told.output if told else None)
 
     def holds(self, state: State) -> bool:
-        """Does the field have the wanted value?"""
+        """Check whether the field has the expected value."""
         now = self.now(state)
         return bool(now == self.wanted or (self.printed is not None and now == self.printed))
 
     def of(self, node: Role) -> Any:
-        """The same of a node; not for what only the whole system knows."""
+        """Return the field's value in this node. Valid only if `of_node` is set."""
         layer = layer_at(node, self.path)
         return None if layer is None else getattr(layer, self.name)
 
 
 def node_and_field(session: Session, what: str) -> tuple[Pid, str] | None:
-    """ "p1.n" is about a node; there may be a dot in its name, too, and quotes around it."""
+    """Split "p1.n" into a node and a field. The node's name may be quoted or contain dots."""
     dots = (at for at in range(len(what) - 1, 0, -1) if what[at] == ".")
     parts = ((_name(what[:at]), what[at + 1 :]) for at in dots)
     return next((each for each in parts if each[0] in session.world.nodes), None)
@@ -63,8 +65,9 @@ def _name(typed: str) -> Pid:
 
 
 def compared(session: Session, pid: Pid, field: str, line: str) -> FieldCondition:
-    """The field, and the value that `line` says in the notation.  Raises BadInput if there is no
-    such field, and for a value that it can never have."""
+    """Parse a comparison of a field with a value. Raises BadInput for an unknown field or a value
+    of the wrong type.
+    """
     node = session.world.nodes[pid]
     found = _place(node, field)
     if found is None and field == "output":
@@ -81,7 +84,9 @@ def compared(session: Session, pid: Pid, field: str, line: str) -> FieldConditio
 
 
 def _printed(session: Session, line: str) -> str | None:
-    """None if it can't be read: a layer may have outputs that the protocol file does not name."""
+    """Return an output in canonical form, or None if it can't be parsed: a layer may have outputs
+    that the protocol file does not name.
+    """
     try:
         return text(value(line, Output, session.protocol.classes))
     except BadInput:
@@ -96,8 +101,7 @@ def _read(what: str, line: str, kind: Any, session: Session) -> Any:
 
 
 def refuse_strangers(session: Session, comparison: FieldCondition) -> None:
-    """Raises BadInput for what looks like a slip in the name of a node.  Other names than those of
-    nodes may stand for none."""
+    """Raise BadInput if the value has a misspelt node name. Unrelated names may mean "no node"."""
     pids = session.world.rules.pids
     groups = {name.rstrip(digits) for name in pids}
     for pid in _pids(comparison.wanted, comparison.kind):
@@ -106,7 +110,7 @@ def refuse_strangers(session: Session, comparison: FieldCondition) -> None:
 
 
 def refuse_misspelt_output(session: Session, comparison: FieldCondition) -> None:
-    """Raises BadInput for what looks like a slip in the name of an output."""
+    """Raise BadInput if the expected output's name looks misspelt."""
     if comparison.of_node or comparison.name != "output":
         return
     name = comparison.wanted.partition("(")[0].strip()
@@ -116,7 +120,7 @@ def refuse_misspelt_output(session: Session, comparison: FieldCondition) -> None
 
 
 def _pids(held: Any, kind: Any) -> Iterator[Pid]:
-    """The nodes that a value names."""
+    """Yield the node names in a value."""
     args = get_args(kind)
     match get_origin(kind):
         case origin if origin is Annotated:
@@ -139,8 +143,9 @@ def _pids(held: Any, kind: Any) -> Iterator[Pid]:
 
 
 def _place(node: Role, field: str) -> tuple[Path, str] | None:
-    """The way to the layer that has a field, and the field's name there.  The layer may be yet to
-    be made."""
+    """Return the path to the layer that has a field, and the field's name. The layer need not exist
+    yet.
+    """
     if field in node.names():
         return (), field
     for path, rest in _layers(node, *field.split(".")):
@@ -151,8 +156,9 @@ def _place(node: Role, field: str) -> tuple[Path, str] | None:
 
 
 def _layers(node: Role, name: str, *rest: str) -> Iterator[tuple[Path, str]]:
-    """The layer right below a role that may be meant, and what is asked of it: omega.leader, or
-    slots.3.promised, where the key may have dots, too."""
+    """Yield each way to split a dotted name into a direct sublayer and the rest, as in omega.leader
+    or slots.3.promised. A key may contain dots too.
+    """
     if name not in node.layers:
         return
     if not isinstance(getattr(node, name), Map):

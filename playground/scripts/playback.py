@@ -1,4 +1,4 @@
-"""Playback of a scenario's script: one step after the other, each followed by its expectations."""
+"""Plays a scenario's script step by step, checking the expectations after each step."""
 
 from __future__ import annotations
 
@@ -31,13 +31,11 @@ from playground.text.grammar import parse
 from playground.values import replace
 
 WATCHED = 500
-"""Steps of the session, for one of the script, that are taken twice to see whether they come to the
-same."""
+"""The most session steps in a script step that are replayed to check for nondeterminism."""
 
 
 class Played(NamedTuple):
-    """A step of the script that was carried out: the numbers of the session's steps that it took,
-    and its expectations."""
+    """An executed script step, with the session steps that it took and its checked expectations."""
 
     number: int
     step: ScenarioStep
@@ -46,8 +44,9 @@ class Played(NamedTuple):
 
 
 class Taken(NamedTuple):
-    """The commands of a step of the script, which counts from 0; `first` is the session's step that
-    they began with, and `earliest` is less than that if they went back."""
+    """The executed commands of script step `number`, counted from 0. `first` is their first session
+    step; `earliest` is lower if they went back in the history.
+    """
 
     number: int
     first: int
@@ -55,7 +54,7 @@ class Taken(NamedTuple):
 
 
 class _Mark(NamedTuple):
-    """Where a step of the script ended, and after which step of the session it began."""
+    """The branch and session step where a script step ended, and the step after which it began."""
 
     branch: Branch
     step: int
@@ -63,8 +62,9 @@ class _Mark(NamedTuple):
 
 
 class Playback:
-    """A scenario on its session.  The place in the script follows the session's history: after an
-    undo, the steps of the script that were undone come again."""
+    """A scenario and its session. The position in the script follows the session's history, so
+    undone script steps are played again.
+    """
 
     def __init__(self, file: ScenarioFile, seed: int | None = None) -> None:
         self.file = file
@@ -88,13 +88,14 @@ class Playback:
 
     @property
     def total(self) -> int:
-        """How many steps the script has."""
+        """The number of steps in the script."""
         return len(self.scenario.step)
 
     @property
     def done(self) -> int:
-        """How many of them have been carried out on the line where the session is.  One of them may
-        have undone some before it."""
+        """The number of script steps executed on the current branch, including any that later ones
+        undid.
+        """
         history = self.session.history
         for number in range(len(self._marks), 0, -1):
             branch, step, _ = self._marks[number - 1]
@@ -104,28 +105,29 @@ class Playback:
 
     @property
     def began(self) -> int:
-        """The session's step after which what was done last began: the last one before this moment
-        with which a step of the script ended, or 0."""
+        """The last session step before the current one at which a script step ended, or 0."""
         here = self.session.history.step
         return max((step for step in self._ends if step < here), default=0)
 
     @property
     def before(self) -> int:
-        """The session's step to which going back in the script leads: where the present step of the
-        script ended, if more was done since, or else the one before it.  That is this moment, if
-        the present step does nothing but tell or ask something."""
+        """The session step that going back in the script leads to.
+
+        That is the end of the current script step if more was done since, and otherwise the end of
+        the previous one. It equals the current step if the script step only narrates or asks.
+        """
         here = self.session.history.step
         *earlier, last = 0, *self._ends
         return last if last < here or not earlier else earlier[-1]
 
     @property
     def _ends(self) -> list[int]:
-        """The session's step with which each step of the script ended that is done."""
+        """The session step at which each executed script step ended."""
         return [mark.step for mark in self._marks[: self.done]]
 
     @property
     def _undone(self) -> _Mark | None:
-        """The next step of the script, if a part of it is done, and the rest was undone."""
+        """The mark of the next script step, if that step was partly undone."""
         history = self.session.history
         for mark in self._marks[self.done : self.done + 1]:
             if mark.first < history.step and history.branch.owner(mark.step) is mark.branch:
@@ -134,8 +136,7 @@ class Playback:
 
     @property
     def left(self) -> int | None:
-        """The session's step after which something else was done than the script says; None if all
-        that was done is the script's."""
+        """The session step after which the run diverged from the script, or None if it has not."""
         end = 0
         for mark in self._marks[: self.done]:
             if mark.first != end:
@@ -145,23 +146,25 @@ class Playback:
 
     @property
     def passed(self) -> bool:
-        """Was anything done since the present step of the script?"""
+        """Whether any step was taken after the current script step."""
         return (0, *self._ends)[-1] < self.session.history.step
 
     @property
     def told(self) -> list[tuple[range, ScenarioStep]]:
-        """The steps of the script that are done, each with the session's steps that it took."""
+        """The executed script steps, each with the session steps that it took."""
         done = zip(self._marks[: self.done], self.scenario.step, strict=False)
         return [(range(mark.first + 1, mark.step + 1), step) for mark, step in done]
 
     def next(self) -> Played:
-        """Carry out the next step of the script.  Raises BadInput, with the place in the file; what
-        came before the bad line in the step stays done."""
+        """Execute the next script step. Raises BadInput with the location in the file; the step's
+        earlier lines stay executed.
+        """
         return self.finish(self.begin())
 
     def begin(self) -> LongTask[Taken]:
-        """The commands of the next step, to be carried out before `finish`.  What was undone of it
-        is done again."""
+        """Return a task that executes the next script step, or redoes its undone part. Pass the
+        task to `finish`.
+        """
         number = self.done
         if number >= self.total:
             raise BadInput("the script is over")
@@ -171,7 +174,7 @@ class Playback:
         return LongTask(f"step {number + 1} of the script", total, self._take(number, commands))
 
     def _take(self, number: int, commands: Sequence[c.Command]) -> Parts[Taken]:
-        """Those before a command that can't be done are done."""
+        """Execute a script step's commands. If one fails, the earlier ones stay executed."""
 
         def refused(i: int, error: BadInput) -> None:
             raise error.at(self.file.place("step", number, "do", i)) from error
@@ -186,18 +189,18 @@ class Playback:
         return Taken(number, first, earliest)
 
     def finish(self, begun: LongTask[Taken]) -> Played:
-        """That was the next step of the script, or is when this returns.  Raises BadInput."""
+        """Complete a task from `begin` and check the step's expectations. Raises BadInput."""
         number, steps = self._complete(begun)
         step = self.scenario.step[number]
         expected = self._compared(number + 1, step.expect, "step", number, "expect")
         return Played(number + 1, step, steps, expected)
 
     def skip(self) -> None:
-        """Carry out the next step, but do not check what it expects.  Raises BadInput."""
+        """Execute the next script step without checking its expectations. Raises BadInput."""
         self._complete(self.begin())
 
     def _complete(self, begun: LongTask[Taken]) -> tuple[int, range]:
-        """Returns the index of that step in the script, and the session's steps that it took."""
+        """Complete a task, and return the script step's index and its session steps."""
         taken = begun.finish()
         assert taken is not None, "a step that was stopped is not done"
         number = taken.number
@@ -208,8 +211,9 @@ class Playback:
         return number, steps
 
     def _warn_of_chance(self, number: int, taken: range) -> None:
-        """Warns if the same steps, taken again, come to something else: then undo, saved runs and
-        seeds lead astray."""
+        """Warn if replaying these steps gives another result, which would break undo, saving and
+        seeds.
+        """
         history = self.session.history
         if not 0 < len(taken) <= WATCHED:
             return
@@ -229,33 +233,36 @@ class Playback:
                     return
 
     def proof(self, number: int) -> int | None:
-        """The session's step that shows the answer to what the script asks in its step `number`,
-        which is done; None if it names none.  Raises BadInput if there is no such step."""
+        """Return the session step that shows the answer to the question in executed step `number`.
+
+        Return None if the question names no proof. Raises BadInput if no step matches.
+        """
         asked = self.scenario.step[number - 1].ask
         if asked is None or not asked.proof:
             return None
         step = proof(self.session, asked.proof, self._marks[number - 1].step)
         if step is None:
             place = self.file.place("step", number - 1, "ask", "proof")
-            raise BadInput(f"no step up to here did {asked.proof!r}, so it proves nothing", place)
+            raise BadInput(f"the proof {asked.proof!r} matches no step so far", place)
         return step
 
     @property
     def first(self) -> int:
-        """The session's step after which the present step of the script began."""
+        """The session step after which the current script step began."""
         return self._marks[self.done - 1].first if self.done else 0
 
     def mark(self, done: int, first: int) -> None:
-        """The first `done` steps of the script, and no more, lead to the present moment; the last
-        of them began after the session's step `first`."""
+        """Record that exactly `done` script steps lead to the current state, and that the last of
+        them began after session step `first`.
+        """
         self._marks = [*self._marks[: max(done - 1, 0)], self._mark(first)][:done]
 
     def unmark(self) -> None:
-        """The present step of the script was not done."""
+        """Mark the current script step as not executed."""
         del self._marks[self.done - 1 :]
 
     def _ended(self, number: int, here: _Mark) -> None:
-        """So did this step of the script.  If it ended here before, what followed can be redone."""
+        """Record the end of a script step. If it ended here before, later steps can be redone."""
         later = self._marks[number:]
         if later and later[0][:2] == here[:2]:
             here, *later = later
@@ -264,18 +271,21 @@ class Playback:
             self._marks[number:] = [here]
 
     def _mark(self, first: int) -> _Mark:
-        """The present moment, as the end of what began after the step `first`."""
+        """Return a mark for a script step that began after step `first` and ends at the current
+        step.
+        """
         history = self.session.history
         return _Mark(history.branch.owner(history.step), history.step, first)
 
     def play(self, until: int | None = None) -> Iterator[Played]:
-        """The steps that are left, up to the one with the number `until`."""
+        """Execute and yield the remaining script steps, up to step `until`."""
         while self.done < min(self.total, self.total if until is None else until):
             yield self.next()
 
     def end(self) -> list[Expectation]:
-        """What the scenario says of its end, compared with the present moment; and that nothing
-        breaks without an excuse, unless it says so."""
+        """Check the scenario's final expectations, and that there is no bug that it does not
+        expect.
+        """
         return [*self._compared(0, self.scenario.end, "end"), *self.surprises()]
 
     def surprises(self) -> list[Expectation]:
@@ -283,7 +293,7 @@ class Playback:
         return surprises(self.session, self._tables)
 
     def warnings(self) -> list[str]:
-        """Describe the bugs besides the violations that the scenario expects."""
+        """Describe the bugs other than the violations that the scenario expects."""
         return further_violations(self.session, self._tables)
 
     @property
@@ -300,7 +310,7 @@ class Playback:
         return found
 
     def _place(self, what: str, *keys: str | int) -> Place:
-        """Where an expectation stands, its key in quotes or not."""
+        """Return the location of an expectation, whether or not its key is quoted."""
         place = self.file.place(*keys, what)
         return (
             place if place != self.file.place(*keys) else self.file.place(*keys, *what.split("."))
@@ -323,7 +333,7 @@ class Playback:
         return parsed
 
     def _check_names(self) -> None:
-        """Everything that is named must be known, also where a run will not come to it."""
+        """Validate every name in the script, including steps that a run will not reach."""
         for number, step in enumerate(self.scenario.step):
             for i, command in enumerate(self._commands[number]):
                 try:
@@ -346,12 +356,12 @@ class Playback:
 
     @cached_property
     def _liars(self) -> set[str]:
-        """The nodes that the script gives a traitor's strategy."""
+        """The nodes to which the script gives a Byzantine strategy."""
         commands = (each for step in self._commands for each in step)
         return {e.pid for e in commands if isinstance(e, c.CorruptCommand) and e.strategy}
 
     def _check_expected(self, table: dict[str, Any], *keys: str | int) -> None:
-        """But for what a traitor remembers: its strategy may have fields that its role has not."""
+        """Validate expectations, except on Byzantine nodes, whose strategies may add fields."""
         for what, expected in flat(self.session, table):
             about = node_and_field(self.session, what)
             if about is not None and about[0] in self._liars:

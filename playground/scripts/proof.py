@@ -1,4 +1,4 @@
-"""Which step of a run shows that the answer to a question is right."""
+"""Finds the step of a run that shows the answer to a question."""
 
 from __future__ import annotations
 
@@ -11,8 +11,9 @@ from playground.text.grammar import parse
 
 
 def proof(session: Session, wanted: str, before: int) -> int | None:
-    """The last step up to `before` that did what a line of the notation says, such as "deliver
-    Promise a1>p1" or "crash p1"; None if none did.  Raises BadInput if it says nothing."""
+    """Return the last step up to `before` that matches a line such as "deliver Promise a1>p1" or
+    "crash p1", or None. Raises BadInput if the line is invalid.
+    """
     command = parse(wanted)
     did = [e.n for e in session.past(range(1, before + 1)) if _did(session, e, command)]
     return did[-1] if did else None

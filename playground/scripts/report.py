@@ -1,4 +1,4 @@
-"""What a run was and came to, as one JSON object."""
+"""Formats a playback and its outcome as one JSON object."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from playground.views.picture_export import as_json
 
 
 def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -> dict[str, Any]:
-    """Of a playback as far as it has come, by the contract of `playground play --json`."""
+    """Return the output of `playground play --json` for the playback so far."""
     session = playback.session
     compared = [asdict(e) for e in expectations]
     return {
@@ -37,7 +37,7 @@ def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -
 
 
 def event(e: StepRecord) -> dict[str, Any]:
-    """One step.  What a node does by itself, or what is done to it, has no sender: src is null."""
+    """Convert a step to JSON. `src` is null for a local event or a fault of a node."""
     return {
         "n": e.n,
         "action": e.action,
@@ -51,6 +51,6 @@ def event(e: StepRecord) -> dict[str, Any]:
 
 
 def state(session: Session) -> dict[str, Any]:
-    """The variables of every node, in the order of set-up."""
+    """Return the variables of every node, in set-up order."""
     nodes = ((pid, session.world.nodes[pid]) for pid in session.world.rules.pids)
     return {pid: {name: native(v) for name, v, _ in variables(node)} for pid, node in nodes}

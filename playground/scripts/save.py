@@ -27,10 +27,10 @@ from playground.text.writing import write_text
 from playground.values import text
 
 CROWDED = 500
-"""With more messages in flight than this a script names them by their ids alone."""
+"""The number of messages in flight above which a saved script names them only by id."""
 
 SEPARATE = 1000
-"""Consecutive commands that are saved as a step each. Earlier ones share one step."""
+"""The most consecutive commands that are saved as a step each. Earlier ones share one step."""
 
 _DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE)
 """Names that Windows opens as a device, or as a hidden stream of another file."""
@@ -51,8 +51,9 @@ def file_of(name: str) -> Path:
 def as_scenario(
     session: Session, title: str, lesson: str = "", told: Sequence[tuple[range, ScenarioStep]] = ()
 ) -> Scenario:
-    """The line that led here as a script, and all that is true at its end.  `told` are the steps of
-    a script that were part of it, each with what it took: they keep what they say."""
+    """Return the run so far as a scenario that expects its final state. Executed script steps,
+    given with their session steps, keep their narration.
+    """
     return _scenario(session, script(session), title, lesson, told)
 
 
@@ -98,7 +99,7 @@ def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
 def _steps(
     lines: Sequence[str], told: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
 ) -> list[ScenarioStep]:
-    """What the script told, and what was done besides it; `ends` are the ends of commands."""
+    """Interleave the executed script steps with the user's own commands, which end at `ends`."""
     steps: list[ScenarioStep] = []
     here = 0
     for taken, step in _surviving(told, len(lines)):
@@ -134,7 +135,7 @@ def _own(
 
 
 def script(session: Session) -> list[str]:
-    """The lines of the notation that lead from the start to the present moment."""
+    """Return the lines of the notation that lead from the start to the current state."""
     return at_once(_spelling(session))
 
 
@@ -157,8 +158,10 @@ def saving(
     told: Sequence[tuple[range, ScenarioStep]] = (),
     solves: str = "",
 ) -> Generator[int, None, None]:
-    """Writes the file, wholly or not at all; yields how many of the session's steps are spelled.
-    `solves` is the challenge that was tried.  Raises BadInput."""
+    """Save the session atomically, yielding the number of steps converted so far.
+
+    `solves` names the attempted challenge. Raises BadInput.
+    """
     lines = yield from _spelling(session)
     for _ in session.judging():
         yield len(lines)
@@ -186,7 +189,7 @@ def seen_from(path: Path, protocol: str) -> str:
 
 
 def _line(session: Session, before: State, deed: SessionAction) -> str:
-    """By kind and link where that means this message and no other, else by its id."""
+    """Format an action, naming its message by kind and link if unambiguous, or else by id."""
     if not isinstance(deed, MessageAction) or len(before.flights) > CROWDED:
         return spell(before, deed)
     flight = before.flights[deed.key]

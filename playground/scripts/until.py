@@ -1,7 +1,7 @@
-"""Running until something is so: `until p1.phase == done`, `until agreement violated` ...
+"""Runs until a condition holds: `until p1.phase == done`, `until agreement violated` ...
 
-A condition is looked for ahead, along the fair schedule, so that what is done is a plain `run fifo`
-of so many steps, which a scenario can say as well.
+The fair schedule is simulated ahead to count the steps. The executed command is then a plain `run
+fifo N`, which a scenario can record.
 """
 
 from __future__ import annotations
@@ -18,17 +18,18 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 
 PATIENCE = 5_000
-"""How many steps are looked ahead."""
+"""The maximum number of steps to look ahead."""
 
 
 def until(session: Session, wanted: str) -> c.RunCommand:
-    """The run of the fair schedule after which the condition is true for the first time.  Raises
-    BadInput if it makes no sense, or does not become true."""
+    """Return the fair run after which the condition first holds. Raises BadInput if the condition
+    is invalid or never holds.
+    """
     return at_once(looking(session, wanted))
 
 
 def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
-    """The same, step by step."""
+    """Compute `until` incrementally, yielding the number of steps tried."""
     condition = read(session, wanted)
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
@@ -36,8 +37,10 @@ def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]
     for steps in range(1, PATIENCE + 1):
         deed = run.next(state)
         if deed is None:
-            over = "the run only repeats itself" if getattr(run, "period", 0) else "nothing happens"
-            raise BadInput(f"after {steps - 1} steps {over}, and never {wanted}")
+            over = (
+                "the run only repeats itself" if getattr(run, "period", 0) else "nothing can happen"
+            )
+            raise BadInput(f"{wanted} never holds: after {steps - 1} steps {over}")
         try:
             state = advance(state, deed, session.monitor).state
         except CannotStep as error:
@@ -45,9 +48,9 @@ def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]
         if condition.holds(state):
             return c.RunCommand("fifo", steps)
         yield steps
-    raise BadInput(f"never {wanted} within {PATIENCE:,} steps of the fair schedule")
+    raise BadInput(f"{wanted} does not hold within {PATIENCE:,} steps of the fair schedule")
 
 
 def _ahead(wanted: str) -> Schedule:
-    """The fair schedule; but for a field, which may count on for ever, only until it repeats."""
+    """Return a fair schedule that stops at a cycle, except for a field, which may keep counting."""
     return FairSchedule() if "." in wanted else FairRun()

@@ -1,1 +1,1 @@
-"""One run: its present, its past, and what may come next."""
+"""A run of a protocol: its state, history, schedules and verdicts."""

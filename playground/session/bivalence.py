@@ -1,9 +1,9 @@
 """The adversary of Fischer, Lynch and Paterson: a schedule that keeps a run undecided.
 
-A world is bivalent if either of two values can still be decided in it.  The adversary serves the
-nodes in turn, each with the oldest message that is on its way to it or, if there is none, with a
-timer.  If that step would settle the outcome, others come first, after which it does not.  So every
-message arrives, every node goes on, and nothing is ever decided.
+A world is bivalent if two different values can still be decided from it. The adversary serves the
+nodes round-robin, each with its oldest incoming message or, if there is none, with a timer. If that
+step would make the world univalent, it first takes other steps after which it does not. The run is
+therefore fair, but never decides.
 """
 
 from __future__ import annotations
@@ -23,23 +23,26 @@ from playground.session.transitions import MessageAction, SessionAction
 Move = Deliver | Fire
 
 FUTURES = 16
-"""How many random futures of a way are tried, to find two that end differently."""
+"""The number of random continuations to sample when looking for two different decisions."""
 
 FAR = 200
-"""How many steps each of them takes at most."""
+"""The maximum length of each continuation, in steps."""
 
 DETOURS = 400
-"""How many worlds are looked at for a way round a step that settles the outcome."""
+"""The maximum number of worlds to explore for a path that stays bivalent."""
 
 
 class BivalentSchedule:
-    """It can't foresee what a node chooses: a coin may settle the outcome.  Then nothing is left to
-    be kept open, and it goes on as the fair schedule."""
+    """A fair schedule that keeps the run bivalent.
+
+    It can't foresee a node's choices, so a coin toss may make the run univalent. It then falls back
+    to the fair schedule.
+    """
 
     def __init__(self) -> None:
         self._fair = FairSchedule()
         self._turns: deque[Pid] = deque()
-        self._way: deque[Move] = deque()  # what comes next, if nobody chooses in between
+        self._way: deque[Move] = deque()  # the planned steps; a choice cancels them
         self._settled = False
         self._bivalent: dict[World, bool] = {}
 
@@ -54,8 +57,9 @@ class BivalentSchedule:
         return _of_session(state, move) if isinstance(move, Deliver) else move
 
     def _next_turn(self, state: State) -> tuple[Move, ...]:
-        """The next node takes a step, if need be after others; () if no node can, or if every way
-        that was looked at settles the outcome."""
+        """Plan the next node's step, with any steps needed before it. Return () if no node can
+        step, or if no explored path stays bivalent.
+        """
         self._turns = self._turns or deque(state.world.rules.pids)
         world = _without_held(state)
         self._settled = not (self._open(world) or bivalent(world))
@@ -73,7 +77,7 @@ class BivalentSchedule:
 
 
 def bivalent(world: World, futures: int = 100) -> bool:
-    """Do two of so many random futures end with different decisions?  If so, it is certain."""
+    """Check whether two random continuations decide differently. True is certain; False is not."""
     first = None
     for seed in range(futures if decisions(world.rules.observed) else 0):
         outcome = _outcome(world, Random(seed))
@@ -84,8 +88,9 @@ def bivalent(world: World, futures: int = 100) -> bool:
 
 
 def _outcome(world: World, random: Random) -> tuple[Any] | None:
-    """What is decided first if everything arrives in a random order, and timers fire when nothing
-    is under way."""
+    """Return the first decision under random delivery, with timers firing only when none is
+    possible.
+    """
     seen = decisions(world.rules.observed)
     for _ in range(FAR):
         if told := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):
@@ -102,7 +107,7 @@ def _outcome(world: World, random: Random) -> tuple[Any] | None:
 
 
 def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]]:
-    """The ways that end with what is due, the shortest first, and where they lead."""
+    """Yield the paths that end with the step `due`, shortest first, each with its final world."""
     ways: deque[tuple[tuple[Move, ...], World]] = deque([((), world)])
     known = {world}
     while ways and len(known) < DETOURS:
@@ -117,7 +122,7 @@ def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]
 
 
 def _due(state: State, pid: Pid) -> Move | None:
-    """The oldest message to this node that can arrive, or else one of its timers."""
+    """Return the delivery of this node's oldest deliverable message, or else one of its timers."""
     for flight in state.in_flight():
         if flight.envelope.dst == pid and why_not(state, flight) is None:
             return Deliver(flight.envelope)
@@ -125,7 +130,7 @@ def _due(state: State, pid: Pid) -> Move | None:
 
 
 def _without_held(state: State) -> World:
-    """The world as if what is held were lost: nobody but the user lets it go."""
+    """Return the world without held messages, which only the user can release."""
     world = state.world
     for flight in state.in_flight():
         if flight.held:
@@ -134,6 +139,6 @@ def _without_held(state: State) -> World:
 
 
 def _of_session(state: State, deliver: Deliver) -> MessageAction:
-    """The oldest copy of that message."""
+    """Return the session action that delivers the oldest copy of this message."""
     flights = (f for f in state.in_flight() if f.envelope == deliver.envelope and not f.held)
     return MessageAction("deliver", next(flights).key)

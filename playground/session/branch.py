@@ -1,4 +1,4 @@
-"""A line of deeds, kept in a few bytes each."""
+"""A branch of a session's history: a sequence of actions, stored in a few bytes each."""
 
 from __future__ import annotations
 
@@ -10,13 +10,15 @@ from playground.protocol import Pid
 from playground.session.checkpoint import Checkpoint
 
 NOBODY, EVERYBODY = 0xFFFF, 0xFFFE
-"""In the place of the node that took a step: the network did, or several nodes."""
+"""Stand-ins for a node number, for steps in which no node ran or several did."""
 
 
 @dataclass(eq=False)
 class Branch:
-    """A line of deeds that leaves its parent after step `fork`; the trunk has no parent.  `given`
-    is its name, if it has one, and `begun` the command by which it left its parent."""
+    """A sequence of actions that diverges from its parent after step `fork`.
+
+    The trunk has no parent. `given` is the branch's name, if any, and `begun` is its first command.
+    """
 
     number: int
     parent: Branch | None = None
@@ -24,15 +26,15 @@ class Branch:
     given: str = ""
     begun: str = ""
     codes: array[int] = field(default_factory=lambda: array("q"))
-    ran: array[int] = field(default_factory=lambda: array("H"))  # a node of each step, or NOBODY
+    ran: array[int] = field(default_factory=lambda: array("H"))  # the node number of each step
     ends: array[int] = field(default_factory=lambda: array("q"))  # steps that ended a command
-    downs: dict[int, frozenset[Pid]] = field(default_factory=dict)  # where that changes
-    cuts: dict[int, bool] = field(default_factory=dict)  # where it changes whether a link is cut
+    downs: dict[int, frozenset[Pid]] = field(default_factory=dict)  # crashed nodes, at each change
+    cuts: dict[int, bool] = field(default_factory=dict)  # whether a link is cut, at each change
     checkpoints: dict[int, Checkpoint] = field(default_factory=dict)
 
     @property
     def tip(self) -> int:
-        """The number of its last step."""
+        """The number of the branch's last step."""
         return self.fork + len(self.codes)
 
     @property
@@ -40,14 +42,16 @@ class Branch:
         return self.given or f"branch {self.number}"
 
     def owner(self, step: int) -> Branch:
-        """The branch that holds the deed of this step: itself, or an ancestor."""
+        """Return the branch that stores this step: this branch or an ancestor."""
         branch = self
         while step <= branch.fork and branch.parent:
             branch = branch.parent
         return branch
 
     def parts(self, first: int, last: int) -> Iterator[tuple[Branch, slice]]:
-        """Where the steps after `first` up to `last` are kept, the latest first."""
+        """Yield the branches and slices that store the steps after `first` up to `last`, latest
+        first.
+        """
         while first < last:
             owner = self.owner(last)
             begin = max(first, owner.fork)
@@ -55,13 +59,13 @@ class Branch:
             last = begin
 
     def chain(self, step: int) -> Iterator[tuple[Branch, int]]:
-        """Itself and its ancestors, each with the last of its steps that lead to `step`."""
+        """Yield this branch and its ancestors, each with its last step on the path to `step`."""
         yield self, step
         if self.parent:
             yield from self.parent.chain(min(step, self.fork))
 
     def ends_until(self, step: int) -> list[int]:
-        """The steps up to this one with which a command ended, in their order."""
+        """Return the steps up to `step` that ended a command, in order."""
         return sorted({e for branch, last in self.chain(step) for e in branch.ends if e <= last})
 
     def join(self, first: int, last: int) -> bool:
@@ -79,7 +83,7 @@ class Branch:
         return joined
 
     def downs_until(self, step: int) -> Iterator[tuple[int, frozenset[Pid]]]:
-        """Who is down, and since when just those, the latest first; 0 is the beginning."""
+        """Yield each step at which the set of crashed nodes changed, with the set, latest first."""
         for branch, last in self.chain(step):
             for since in sorted(branch.downs, reverse=True):
                 if since <= last:
@@ -87,7 +91,7 @@ class Branch:
         yield 0, frozenset()
 
     def cut(self, step: int) -> bool:
-        """Is a link cut after this step?"""
+        """Check whether any link is cut after this step."""
         for branch, last in self.chain(step):
             changed = [since for since in branch.cuts if since <= last]
             if changed:

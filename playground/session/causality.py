@@ -1,8 +1,7 @@
-"""What could have caused what: happened-before among the steps of a run (Lamport 1978).
+"""The happened-before relation on the steps of a run (Lamport 1978).
 
-A step comes after another if the same node took that one before it, or if it is about a message
-that the other one put on its way, or by a chain of both.  Two steps of which neither comes after
-the other are concurrent: no node could tell in which order they happened.
+Step a happens before step b if the same node took a and then b, if b concerns a message that a
+sent, or by transitivity. Two steps are concurrent if neither happens before the other.
 """
 
 from __future__ import annotations
@@ -16,11 +15,11 @@ from playground.session.events import StepRecord
 Order = Literal["self", "past", "future", "concurrent", "none"]
 
 EVERYBODY = ("tick", "advance")
-"""Steps that all nodes take at once.  They tell no node anything of another one."""
+"""Actions that all nodes take at once. They carry no information between nodes."""
 
 
 def places(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
-    """The nodes that took part in a step; () if it was the network, or an adversary."""
+    """Return the nodes that took part in a step; () for a step of the network or an adversary."""
     if event.action in EVERYBODY:
         return pids
     return (event.pid,) if event.pid else ()
@@ -29,11 +28,11 @@ def places(event: StepRecord, pids: tuple[Pid, ...]) -> tuple[Pid, ...]:
 def orders(
     events: Mapping[int, tuple[StepRecord, int | None]], here: int, pids: tuple[Pid, ...]
 ) -> dict[int, Order]:
-    """How each of these successive steps stands to step `here`, which is one of them.
+    """Classify each of these consecutive steps relative to step `here`, which is one of them.
 
-    `events` has each step with the step that sent what it was about, or None.  Steps that no node
-    took, such as a cut, are in no order ("none").  A chain between two of them has no step before
-    the earlier or after the later one, so nothing beyond them need be known.
+    `events` maps each step to its record and the step that sent its message, or None. Steps that no
+    node took, such as a partition, are unordered ("none"). A causal chain between two steps lies
+    between them, so steps outside the range are not needed.
     """
     found: dict[int, Order] = {}
     for n, (event, cause) in events.items():
@@ -51,8 +50,9 @@ def _spread(
     found: dict[int, Order],
     pids: tuple[Pid, ...],
 ) -> None:
-    """Marks the past, from here on backwards: what the nodes of `lanes` did, and who sent what
-    arrived there."""
+    """Mark the causal past, walking backwards. `lanes` holds the nodes whose earlier steps are in
+    it.
+    """
     lanes: set[Pid] = set(places(events[steps[0]][0], pids))
     senders: dict[int, set[Pid]] = {steps[0]: set()}
     for n in steps:
@@ -72,10 +72,11 @@ def _reach(
     found: dict[int, Order],
     pids: tuple[Pid, ...],
 ) -> None:
-    """Marks the future, from here on: what the nodes of `lanes` do, and where arrives what they
-    send."""
+    """Mark the causal future, walking forwards. `lanes` holds the nodes whose later steps are in
+    it.
+    """
     lanes: set[Pid] = set(places(events[steps[0]][0], pids))
-    later: dict[int, set[Pid]] = {}  # who sent something then that may have been different
+    later: dict[int, set[Pid]] = {}  # by step, the senders in the causal future
     for n in steps:
         event, cause = events[n]
         own = places(event, pids)
@@ -88,11 +89,11 @@ def _reach(
 
 
 Vector = tuple[int, ...]
-"""How many steps of each node a step comes after, its own included."""
+"""A vector timestamp: for each node, the number of its steps up to and including this one."""
 
 
 class Vectors:
-    """Vector clocks (Fidge, Mattern 1988), of one step after the other, from the first on."""
+    """The vector clocks (Fidge, Mattern 1988) of a run's steps, computed incrementally."""
 
     def __init__(self, pids: tuple[Pid, ...]) -> None:
         self._pids = pids
@@ -101,18 +102,18 @@ class Vectors:
         self._each: dict[int, dict[Pid, Vector]] = {}
 
     def __len__(self) -> int:
-        """How many steps are known."""
+        """Return the number of steps added so far."""
         return len(self._of) - 1
 
     def __getitem__(self, step: int) -> Vector:
         return self._of[step]
 
     def of(self, step: int, pid: Pid | None) -> Vector:
-        """The clock of a node at a step that it took, perhaps at once with others."""
+        """Return a node's vector clock at a step that it took, alone or together with others."""
         return self._each[step][pid] if pid and step in self._each else self._of[step]
 
     def add(self, event: StepRecord, cause: int | None) -> None:
-        """The next step; what the network does carries the clock of the message."""
+        """Add the next step. A step of the network gets the timestamp of its message."""
         carried = self.of(cause, event.src) if cause is not None else self._of[0]
         own = places(event, self._pids)
         if event.action in EVERYBODY:

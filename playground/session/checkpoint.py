@@ -1,7 +1,7 @@
-"""A moment that is kept for later, in half the room of a State.
+"""A compact snapshot of a State, in about half its memory.
 
-There is one for every few thousand steps of a run, and the messages in flight are nearly all of it:
-their numbers are packed into one array, and the network is made of them again.
+A run has one every few thousand steps. Messages in flight dominate its size, so their numeric
+fields are packed into one array, and the network is rebuilt from them.
 """
 
 from __future__ import annotations
@@ -17,15 +17,16 @@ from playground.session.state import InFlightMessage, State
 from playground.values import Record, replace
 
 _ROW = 6
-"""So many numbers has a flight."""
+"""The number of packed fields per message in flight."""
 
 
 class Checkpoint(Record):
-    """
-    rest       the State, but for the messages in flight
-    numbers    key, number, primes, step, depth and writes of each, oldest first
-    envelopes  of each
-    marks      origin and held, of those that have any
+    """A packed State.
+
+    rest       the State without its messages in flight
+    numbers    key, number, primes, step, depth and writes of each message, oldest first
+    envelopes  the envelope of each message
+    marks      origin and held, by key, for the messages that have either
     """
 
     rest: State
@@ -55,7 +56,7 @@ class Checkpoint(Record):
 
 
 def pack(state: State, flights: Sequence[InFlightMessage]) -> Checkpoint:
-    """The moment of this state, with these messages in flight instead of its own."""
+    """Pack a state into a checkpoint, with `flights` as its messages in flight."""
     numbers, marks = array("q"), {}
     for f in flights:
         numbers.extend((f.key, f.number, f.primes, f.step, f.depth, f.writes))

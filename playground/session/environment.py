@@ -13,8 +13,9 @@ from playground.session.transitions import MessageAction, SessionAction
 
 
 def owed(world: World) -> list[Ask]:
-    """The inputs that running nodes' users must give eventually, such as leaving a critical
-    section.  A role declares its own with `__owes__`."""
+    """Return the inputs that the users of running nodes must eventually give, such as leaving a
+    critical section. A role declares them with `__owes__`.
+    """
     return [
         Ask(pid, due)
         for pid, node in world.nodes.items()
@@ -26,8 +27,9 @@ def owed(world: World) -> list[Ask]:
 def unsubmitted(
     history: History, workload: Sequence[protocol.Ask]
 ) -> Generator[None, None, list[Ask]]:
-    """The workload's requests of kinds that a run has not seen yet.  After a fault there
-    are none: further requests could hide what it did."""
+    """Return the workload's requests of kinds that the run has not seen yet. After a fault, return
+    none: further requests could hide its effect.
+    """
     asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
     asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
     for action in history.deeds():

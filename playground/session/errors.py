@@ -1,3 +1,3 @@
-"""Now in `playground.testing`; tests that older versions wrote import it from here."""
+"""A compatibility alias of `playground.testing`, for tests that older versions generated."""
 
 from playground.text.errors import BadInput as BadInput

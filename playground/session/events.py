@@ -1,4 +1,4 @@
-"""What happened in one step, told for people and for programs."""
+"""The record of one step, for narration, diagrams and JSON."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ from playground.values import Record, naturally, text
 Noted = TypeVar("Noted", Outside, BrokenProperty)
 
 FEW = 5
-"""So many messages that a step sends are named one by one."""
+"""The longest run of consecutive sent messages that is listed in full."""
 
 
 class VariableChange(Record):
-    """A field of a node that a step changed; for a long collection, what came to it and went."""
+    """A change to a node's field. For a long collection, `came` and `went` are the difference."""
 
     pid: Pid
     field: str
@@ -64,7 +64,7 @@ class VariableChange(Record):
 
     @property
     def was(self) -> str:
-        """Printed on demand: of a long collection only `came` and `went` are shown."""
+        """The old value as text. It is formatted lazily, because long collections are not shown."""
         return text(self.old)
 
     @property
@@ -73,27 +73,27 @@ class VariableChange(Record):
 
     @property
     def news(self) -> str:
-        """In words: "gets {a2} and loses {a1}"; "" if that does not say it better."""
+        """The difference, as in "gets {a2} and loses {a1}"; "" if full values are clearer."""
         news = [f"gets {self.came}"] * bool(self.came) + [f"loses {self.went}"] * bool(self.went)
         return " and ".join(news)
 
 
 class StepRecord(Record):
-    """One step.
+    """The record of one step.
 
-    n        its number
+    n        the step's number
     action   the verb of the notation
-    command  the line of the notation that does it
-    done     the same, as the session did it
-    id       the message that it was about, or None
-    pid      the node that ran or was hit, or None
+    command  the line of the notation that performs the step
+    done     the session action
+    id       the id of the message concerned, or None
+    pid      the node that ran or was affected, or None
     what     the message, timer or input, or None
-    changes  fields that changed
-    sent     the messages that it put on their way
-    told     what nodes told the layer above: (pid, output)
-    outside  the assumptions that it left
-    broken   the properties that it broke: (name, why)
-    note     anything else worth knowing, such as why a message was ignored
+    changes  the fields that changed
+    sent     the messages that were sent
+    told     the nodes' outputs: (pid, output)
+    outside  the assumptions that the step violated
+    broken   the properties that the step violated: (name, why)
+    note     other information, such as why a message was ignored
     """
 
     n: int
@@ -114,7 +114,7 @@ class StepRecord(Record):
 
     @property
     def envelope(self) -> Envelope | None:
-        """The message that it was about, from and to whom it was."""
+        """The step's message with its sender and receiver, if there is one."""
         if self.src is None or self.dst is None or not isinstance(self.what, Message):
             return None
         return Envelope(self.src, self.dst, self.what)
@@ -125,22 +125,22 @@ class StepRecord(Record):
 
     @property
     def rejected(self) -> bool:
-        """Did the receiver see that the message is not from whom it claims to be?"""
+        """Whether the receiver rejected the message because it failed authentication."""
         return self.note.startswith("rejected")
 
     @property
     def discarded(self) -> bool:
-        """Did a handler fail in a tampered run, so that its event had no effect?"""
+        """Whether a handler failed in a tampered run, so that its event had no effect."""
         return self.note.startswith("discarded")
 
     @property
     def unheard(self) -> bool:
-        """Did a message arrive that was not handled?"""
+        """Whether a message arrived but was not handled."""
         return self.rejected or self.discarded or self.note == "ignored"
 
     @property
     def sends(self) -> str:
-        """ "sends m1 m2 m3"; of many in a row the first and the last one, as in "m37…m156"."""
+        """The sent messages, as in "sends m1 m2 m3". A long range is shortened to "m37…m156"."""
         rows: list[list[InFlightMessage]] = []
         for flight in self.sent:
             if rows and rows[-1][-1].number + 1 == flight.number:
@@ -159,14 +159,14 @@ class StepRecord(Record):
 
 
 def tell(before: State, deed: SessionAction, result: Transition) -> StepRecord:
-    """The event of the step from `before` that `deed` made."""
+    """Build the record of the step that an action took from the state `before`."""
     after = result.state
     new = [after.flights[k] for k in range(before.keys, after.keys) if k in after.flights]
     told = [
         (h.pid, e.output)
         for h in result.step.node_steps
         for e in h.effects
-        if isinstance(e, Emit) and not isinstance(deed, CrashInStep)  # that was told already
+        if isinstance(e, Emit) and not isinstance(deed, CrashInStep)  # already reported
     ]
     return StepRecord(
         n=after.step,
@@ -183,7 +183,7 @@ def tell(before: State, deed: SessionAction, result: Transition) -> StepRecord:
 
 
 def _last(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
-    """What was noted at this step, the last one so far: there may be ten thousand before it."""
+    """Return the entries of the latest step, without scanning the earlier ones."""
     first = len(noted)
     while first and noted[first - 1].step == step:
         first -= 1
@@ -191,7 +191,7 @@ def _last(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
 
 
 def spell(before: State, deed: SessionAction) -> str:
-    """The line of the notation that does `deed` in the state `before`."""
+    """Return the line of the notation that performs an action in the state `before`."""
     match deed:
         case MessageAction(verb, key):
             return f"{verb} {before.flights[key].name}" if key in before.flights else verb
@@ -240,7 +240,7 @@ def spell(before: State, deed: SessionAction) -> str:
 
 
 def spell_cut(links: frozenset[Link]) -> str:
-    """One link, or the groups that are cut off from each other."""
+    """Format cut links as one link, or as the sides of a partition."""
     if len(links) == 1:
         [(src, dst)] = links
         return link_text(src, dst)
@@ -248,7 +248,7 @@ def spell_cut(links: frozenset[Link]) -> str:
 
 
 def cut_groups(links: frozenset[Link]) -> list[list[Pid]]:
-    """The nodes that are cut off from each other."""
+    """Group nodes into the sides of a partition."""
     pids = naturally({pid for link in links for pid in link})
     groups: list[list[Pid]] = []
     for pid in pids:
@@ -262,7 +262,7 @@ def cut_groups(links: frozenset[Link]) -> list[list[Pid]]:
 
 
 def typed(asked: ProtocolEvent) -> str:
-    """Its name and fields, as a line of the notation has them."""
+    """Format an event's name and fields in the notation."""
     return f"{type(asked).__name__}{_fields(asked)}"
 
 
@@ -325,7 +325,7 @@ def _changes(before: State, after: State) -> list[VariableChange]:
 
 
 def _cut_short(before: State, after: State) -> str:
-    """What a crash in the middle of the step before takes back of it."""
+    """Describe what a crash in the middle of the previous step removed from that step."""
     unsent = len(before.flights) - len(after.flights)
     were = "was" if unsent == 1 else "were"
     told = f": {unsent} of its messages {were} never sent" if unsent > 0 else ""
@@ -339,13 +339,13 @@ def _note(before: State, result: Transition) -> str:
         src, dst = step.rejected.src, step.rejected.dst
         author = unproved(step.rejected.message, auth, dst)
         if step.rejected.genuine and author is not None:
-            return f"rejected: bad tag ({auth}: nothing in it proves to {dst} what {author} said)"
-        return f"rejected: bad tag ({auth}: whoever forged it holds no key of {src})"
+            return f"rejected: bad tag ({auth}: {dst} can't verify that {author} sent its content)"
+        return f"rejected: bad tag ({auth}: the forger has no key of {src})"
     if step.discarded:
         return f"discarded: {'; '.join(map(str, step.discarded))}"
     if step.lost:
         down = isinstance(result.action, Tick | Elapse)
-        how = "their receivers are down" if down else "across the cut"
+        how = "their receivers are down" if down else "across the partition"
         return f"{len(step.lost)} lost: {how}"
     if isinstance(result.action, Deliver) and not step.node_steps:
         return "ignored"
@@ -356,10 +356,10 @@ def _note(before: State, result: Transition) -> str:
 
 
 def _hour(result: Transition) -> str:
-    """How late it is after time has passed, and what a clock shows that was set."""
+    """Describe the time after it has advanced, or the reading of a clock that was set."""
     time = result.state.world.time
     if time is not None and isinstance(result.action, Elapse):
-        return f"it is {text(time.now)} now"
+        return f"the time is now {text(time.now)}"
     if time is not None and isinstance(result.action, SetClock):
-        return f"it shows {text(time.local(result.action.pid))}"
+        return f"the clock reads {text(time.local(result.action.pid))}"
     return ""

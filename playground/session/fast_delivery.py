@@ -1,10 +1,10 @@
-"""A stretch of a long run: plain deliveries, one after the other, in place.
+"""A fast path for long runs: a batch of simple deliveries, applied in place.
 
-`advance` makes a value of every moment, which most moments of a million are not worth.  A stretch
-changes one moment in place instead, and makes a value of it when asked.  It does nothing but plain
-deliveries: messages that nobody forged or held arrive at nodes of one layer, in a world where no
-link is cut and no clock ticks, and the node answers by messages to others, writes to its disk, and
-news.  Anything else it leaves alone, for `advance` to do; and the tests compare the two.
+`advance` builds an immutable State for every step, which is wasted on most steps of a long run. A
+batch mutates one state instead, and builds a State on request. It handles only simple deliveries: a
+genuine, unheld message reaches a single-layer node in a world without partitions or clocks, and the
+node only sends to others, writes to disk and outputs. Everything else is left to `advance`, and the
+tests compare the two paths.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ from playground.values import Map, replace
 
 
 def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
-    """A stretch from this moment on, if there can be one."""
+    """Start a batch from this state, or return None if the world does not support batches."""
     world = state.world
     unusual = world.cuts or world.fuses or world.time or world.rules.model.auth in ("mac", "sig")
     model = world.rules.model
@@ -43,7 +43,7 @@ def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
 
 
 class _Stage(WorldView):
-    """The world of a stretch, but for its network."""
+    """The mutable world of a batch, without its network."""
 
     __slots__ = (
         "choosing",
@@ -69,16 +69,16 @@ class _Stage(WorldView):
 
 
 class Stretch:
-    """A moment that moves on in place.  Its fields are those of a State."""
+    """A state that advances in place. Its fields mirror those of State."""
 
     def __init__(self, state: State, monitor: Monitor) -> None:
-        self._start = state  # whatever a stretch does not change is still as it was there
+        self._start = state  # supplies the fields that the batch does not change
         self._monitor = monitor
         self._compares = any(p.kind == "between" and p.each is None for p in monitor.properties)
         self.world = _Stage(state.world)
         self.flights = dict(state.flights)
         self.step, self.keys, self.numbers = state.step, state.keys, state.numbers
-        self.ran: Pid = ""  # who took the last step
+        self.ran: Pid = ""  # the node that took the last step
         self._depths, self._sent = dict(state.depths), dict(state.sent)
         self._writes, self._told = dict(state.writes), dict(state.told)
         self._decisions, self._latest = dict(state.decisions), dict(state.latest)
@@ -93,26 +93,28 @@ class Stretch:
         return self._start.ticked
 
     def pause(self) -> int:
-        """The step up to which it is not worth to begin another: that takes as long as one step by
-        values for every few messages in flight."""
+        """Return the step before which another batch is not worth starting.
+
+        Starting one costs about one ordinary step for every few messages in flight.
+        """
         return self.step + len(self.flights) // 4
 
     def in_flight(self) -> list[InFlightMessage]:
         return [self.flights[key] for key in sorted(self.flights)]
 
     def state(self) -> State:
-        """The present moment as a value."""
+        """Return the current state as an immutable value."""
         counts = Counter(flight.envelope for flight in self.flights.values())
         rest = self._rest()
         world = replace(rest.world, network=Bag(PersistentMap(counts)))
         return replace(rest, world=world, flights=PersistentMap(self.flights))
 
     def checkpoint(self) -> Checkpoint:
-        """The present moment, to be kept."""
+        """Return a checkpoint of the current state."""
         return pack(self._rest(), self.in_flight())
 
     def _rest(self) -> State:
-        """All but the messages in flight."""
+        """Return the current state without its messages in flight."""
         nodes, ghosts = Map(self.world.nodes), self.world.ghosts
         return replace(
             self._start,
@@ -130,7 +132,7 @@ class Stretch:
         )
 
     def deliver(self, key: int) -> bool:
-        """Deliver a message, if that is plain; if not (False), nothing is changed."""
+        """Deliver a message if that is simple. Otherwise change nothing and return False."""
         flight = self.flights.get(key)
         if flight is None or flight.held or not flight.envelope.genuine:
             return False
@@ -143,7 +145,7 @@ class Stretch:
             return False
         try:
             after, effects = acted(before, handler, (envelope.src, *astuple(message)))
-        except Exception:  # noqa: BLE001 - `advance` will raise it again, and tell of it
+        except Exception:  # noqa: BLE001 - `advance` will raise it again, and report it
             return False
         for effect in effects:
             if isinstance(effect, Send):

@@ -1,7 +1,7 @@
-"""A tree of moments.  It keeps what was done, and recomputes states from checkpoints.
+"""The history of a session: a tree of actions, with states recomputed from checkpoints.
 
-A step costs a few bytes, so a run of a million steps fits, and every moment of it can be visited:
-the states of the last steps are at hand, others are replayed from the checkpoint before them.
+A step takes a few bytes, so a run of a million steps fits in memory and every step can be visited.
+Recent states are cached, and others are replayed from the preceding checkpoint.
 """
 
 from __future__ import annotations
@@ -31,18 +31,20 @@ from playground.session.transitions import (
 )
 
 RECENT = 4096
-"""How many states are kept at hand."""
+"""The maximum number of cached states."""
 
 LAST = 128
-"""How many are at hand at least, after a long run or a seek: undo goes on from there at once."""
+"""The minimum number of states cached after a long run or a seek, so that undo is immediate."""
 
 SPACING = 1024
-"""The least number of steps between two checkpoints."""
+"""The minimum number of steps between two checkpoints."""
 
 PER_FLIGHT = 2
-"""With many messages in flight, so many steps for each of them: a checkpoint shares little with the
-one before it.  More would take less memory, and make a seek slower.  Where ever more messages pile
-up, a seek has at most a third of the run to replay."""
+"""The number of steps between checkpoints per message in flight, if that exceeds SPACING.
+
+Checkpoints share little memory, so a higher value saves memory but slows down seeks. If messages
+keep accumulating, a seek replays at most a third of the run.
+"""
 
 T = TypeVar("T")
 
@@ -50,7 +52,7 @@ _DELIVER = VERBS.index("deliver")
 
 
 class HistoryMark(NamedTuple):
-    """A place in a history; `tips` are the last steps of its branches."""
+    """A position to roll back to. `tips` holds the last step of each branch."""
 
     branch: Branch
     step: int
@@ -58,7 +60,7 @@ class HistoryMark(NamedTuple):
 
 
 class History:
-    """Where we are (a step of a branch), how we got there, and what else was tried."""
+    """The branches of a session, with the current branch, step and state."""
 
     def __init__(
         self,
@@ -68,24 +70,24 @@ class History:
         spacing: int = SPACING,
     ) -> None:
         self._monitor = monitor
-        self._deeds: list[SessionAction] = []  # those that are no MessageAction, each once
+        self._deeds: list[SessionAction] = []  # interned actions, except MessageActions
         self._index: dict[SessionAction, int] = {}
         self.branch = Branch(1)
         self.branch.checkpoints[0] = pack(start, start.in_flight())
         self.branches = [self.branch]
         self.bookmarks: dict[str, tuple[Branch, int]] = {}
-        self.taken_back = 0  # how many times it turned out that steps had not been taken
+        self.taken_back = 0  # the number of rollbacks that removed steps
         self.step = 0
         self.state = start
         self._numbers = {pid: i for i, pid in enumerate(start.world.rules.pids)}
-        self._at_hand: dict[int, State] = {0: start}  # successive steps of this line
+        self._at_hand: dict[int, State] = {0: start}  # a cache of consecutive states
         self._recent = recent
         self._spacing = spacing
-        self._spaced = 0  # the step of the last checkpoint on this line
-        self._due = spacing  # the step at which to think of the next one
+        self._spaced = 0  # the step of the last checkpoint on the current branch
+        self._due = spacing  # the step at which to consider the next checkpoint
 
     def do(self, deed: SessionAction) -> Transition:
-        """Take a step; the same step again from here finds the same moment again."""
+        """Take a step. If the same step was already taken from here, follow its branch."""
         step = self.step + 1
         result = self._carry_out(step, self.state, deed)
         if self._extend(deed, result) and self._is_due(step, result.state.flights):
@@ -94,12 +96,13 @@ class History:
         return result
 
     def would(self, deed: SessionAction) -> Transition:
-        """What a step would come to, which is not taken.  Raises CannotStep."""
+        """Return the result of an action without recording it. Raises CannotStep."""
         return self._carry_out(self.step + 1, self.state, deed)
 
     def run(self, schedule: FairSchedule | RandomSchedule, steps: int) -> int:
-        """So many steps of a schedule, fewer if nothing more can happen; says how many.  The states
-        in between are not at hand then."""
+        """Run a schedule for up to `steps` steps, without caching states, and return the steps
+        taken.
+        """
         stretch: Stretch | None = None
         done = wait = 0
         try:
@@ -114,7 +117,7 @@ class History:
                     self._leave(stretch)
                     stretch = None
                     self.do(deed)
-        except BaseException:  # such as Ctrl-C in the middle of a step: what was done is on record
+        except BaseException:  # such as Ctrl-C in the middle of a step; keep the finished steps
             del self.branch.ran[len(self.branch.codes) :]
             self._bring_back(self.branch.tip)
             raise
@@ -123,17 +126,17 @@ class History:
         return done
 
     def again(self) -> Transition | None:
-        """What the last step was, as `do` told it; None at the start."""
+        """Recompute the transition of the last step, or return None at the start."""
         if not self.step:
             return None
         [(_, result)] = self.walk(self.step, self.step)
         return result
 
     def go(self, step: int, branch: Branch | None = None) -> State:
-        """To a moment of this line, or of another branch."""
+        """Move to a step of the current branch or of `branch`."""
         branch = branch or self.branch
         if not 0 <= step <= branch.tip:
-            raise NotEnabled(f"there is no step {step}; this line has 0 to {branch.tip}")
+            raise NotEnabled(f"there is no step {step}; this branch has steps 0 to {branch.tip}")
         if branch is not self.branch:
             self._at_hand.clear()
             self._turn_to(branch)
@@ -157,11 +160,11 @@ class History:
         return self.go(self.step + steps)
 
     def mark(self) -> HistoryMark:
-        """Where we are, and what there is, for `roll_back`."""
+        """Return a mark for `roll_back`."""
         return HistoryMark(self.branch, self.step, [branch.tip for branch in self.branches])
 
     def roll_back(self, mark: HistoryMark) -> None:
-        """Be there again, as if nothing had been done since."""
+        """Return to a mark and delete every step recorded since."""
         self.taken_back += mark.tips != [branch.tip for branch in self.branches]
         del self.branches[len(mark.tips) :]
         for branch, tip in zip(self.branches, mark.tips, strict=True):
@@ -176,7 +179,7 @@ class History:
         self.go(mark.step, mark.branch)
 
     def alone(self) -> History:
-        """A history of its own, of what led here: the one does not know of the other."""
+        """Return an independent copy of the path to the current step, without other branches."""
         history = History(self.at(0), self._monitor, self._recent, self._spacing)
         history._deeds, history._index = [*self._deeds], {**self._index}
         trunk = history.branch
@@ -195,15 +198,15 @@ class History:
         self.bookmarks[name] = self.branch, self.step
 
     def deed(self, step: int) -> SessionAction:
-        """What this line did at `step` (from 1)."""
+        """Return the action of `step` on the current branch, counting from 1."""
         return self._deed(self.branch, step)
 
     def deeds(self) -> Iterator[SessionAction]:
-        """What led here, in order."""
+        """Yield the actions up to the current step, in order."""
         return (self.deed(i) for i in range(1, self.step + 1))
 
     def at(self, step: int) -> State:
-        """The state after `step` of this line; here and now stay as they are."""
+        """Return the state after `step` of the current branch, without moving there."""
         if (state := self._at_hand.get(step)) is not None:
             return state
         with uninterrupted():
@@ -211,18 +214,23 @@ class History:
             return self._forward(near, state, step)
 
     def at_hand(self, step: int) -> State | None:
-        """The state after `step` of this line, if it is known without computing it."""
+        """Return the state after `step` of the current branch if it is cached, or else None."""
         return self._at_hand.get(step)
 
     def walk(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
-        """Steps `first` to `last` of this line as they happened, each with its number."""
+        """Replay steps `first` to `last` of the current branch, yielding each number and
+        transition.
+        """
         return self._follow(first - 1, self.at(first - 1), last)
 
     def skim(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
-        """Like `walk`, for readers that ignore goals: where it is known that nothing broke, the
-        properties are not checked again, which in a large system takes most of the time."""
+        """Replay like `walk`, for callers that ignore goals.
+
+        If the steps are known to violate nothing, skip the property checks, which dominate the time
+        in a large system.
+        """
         start, end = self.at(first - 1), self.at_hand(last)
-        # Such a crash may take back a violation, which then does not show at the end.
+        # A crash within a step may undo a violation, which then does not show at the end.
         cut_short = any(isinstance(self.deed(i), CrashInStep) for i in range(first, last + 1))
         if end is None or end.broken != start.broken or cut_short:
             yield from self._follow(first - 1, start, last)
@@ -234,7 +242,7 @@ class History:
             state = result.state
 
     def _follow(self, step: int, state: State, last: int) -> Iterator[tuple[int, Transition]]:
-        """The steps of this line after `step`, up to `last`, from its state on."""
+        """Replay the steps after `step` up to `last`, starting from `state`."""
         before: State | None = None
         for i in range(step + 1, last + 1):
             result = self._carry_out(i, state, self.deed(i), before)
@@ -244,16 +252,16 @@ class History:
     def _carry_out(
         self, step: int, state: State, deed: SessionAction, before: State | None = None
     ) -> Transition:
-        """Take `step` from `state`; `before` is the state before that one, if it is known."""
+        """Apply the action of `step` to `state`. `before` is the preceding state, if known."""
         if not isinstance(deed, CrashInStep):
             return advance(state, deed, self._monitor)
         if step == 1:
-            raise NotEnabled("no step has been taken yet that could be cut short")
+            raise NotEnabled("there is no step yet for the crash to interrupt")
         lit = advance(before or self.at(step - 2), Crash(deed.pid, deed.after), self._monitor)
         return advance(lit.state, self.deed(step - 1), self._monitor)
 
     def _goes_on(self, stretch: Stretch, deed: SessionAction) -> bool:
-        """Take a step of this line in place, if it is a plain delivery."""
+        """Apply an action within a batch. Return False if it is not a simple delivery."""
         if (
             type(deed) is not MessageAction
             or deed.verb != "deliver"
@@ -267,13 +275,13 @@ class History:
         return True
 
     def _leave(self, stretch: Stretch) -> None:
-        """Be where the stretch has come to."""
+        """End a batch and move to its final state."""
         if stretch.step != self.step:
             self._at_hand.clear()
             self._arrive(stretch.step, stretch.state())
 
     def _forward(self, step: int, state: State, last: int) -> State:
-        """From one state of this line to a later one, as quickly as it gets."""
+        """Replay from `step` to `last` on the current branch, using batches where possible."""
         before: State | None = None
         stretch: Stretch | None = None
         wait = 0
@@ -293,22 +301,23 @@ class History:
         return state if stretch is None else stretch.state()
 
     def codes(self, first: int, last: int) -> array[int]:
-        """What this line did after step `first`, up to `last`; `decode` makes deeds of it."""
+        """Return the encoded actions of the steps after `first` up to `last`. See `decode`."""
         codes = array("q")
         for branch, part in self.branch.parts(first, last):
             codes = branch.codes[part] + codes
         return codes
 
     def ran(self, first: int, last: int) -> array[int]:
-        """The numbers of the nodes that took these steps, NOBODY or EVERYBODY."""
+        """Return the node number of each of these steps, or NOBODY or EVERYBODY."""
         ran = array("H")
         for branch, part in self.branch.parts(first, last):
             ran = branch.ran[part] + ran
         return ran
 
     def _extend(self, deed: SessionAction, result: Transition) -> bool:
-        """Along the line if it goes on like that, along a twin, or by a new step (True), which may
-        begin a new branch."""
+        """Follow an existing branch that continues with this action, or else record a new step,
+        forking if necessary. Return whether the step is new.
+        """
         if self.step < self.branch.tip:
             if self.deed(self.step + 1) == deed:
                 return False
@@ -325,7 +334,7 @@ class History:
         return True
 
     def _note(self, deed: SessionAction, result: Transition) -> None:
-        """Which node a new step was about, and who is down after it."""
+        """Record which node took a new step, and any change in crashed nodes or cut links."""
         pids = {node_step.pid for node_step in result.step.node_steps}
         if isinstance(deed, MessageAction) and deed.verb == "deliver":
             pids.add(self.state.flights[deed.key].envelope.dst)
@@ -350,31 +359,31 @@ class History:
         return self.decode(owner.codes[step - owner.fork - 1])
 
     def decode(self, code: int) -> SessionAction:
-        """What a code of this history stands for."""
+        """Return the action that a code stands for."""
         if code < 0:
             return self._deeds[-1 - code]
         return MessageAction(VERBS[code % len(VERBS)], self.key(code))
 
     @staticmethod
     def key(code: int) -> int:
-        """The flight that a code of at least 0 is about."""
+        """Return the key of the message that a non-negative code refers to."""
         return code // len(VERBS)
 
     def _turn_to(self, branch: Branch) -> None:
-        """To a line that shares its steps with this one as far as we have come."""
+        """Switch to a branch that shares all steps up to the current one."""
         self._at_hand = _until(self.step, self._at_hand)
         self.branch = branch
         self._spaced = max(branch.checkpoints, default=branch.fork)
         self._due = self._spaced + self._spacing
 
     def _arrive(self, step: int, state: State) -> None:
-        """Be there, and forget the oldest state at hand if there are too many."""
+        """Make `step` the current step, and evict the oldest cached state if the cache is full."""
         self.step, self.state = step, state
         self._at_hand[step] = state
         self._at_hand.pop(step - self._recent, None)
 
     def _is_due(self, step: int, flights: Sized) -> bool:
-        """Is it time for a checkpoint?"""
+        """Check whether a checkpoint is due."""
         if step >= self._due:
             far = min(PER_FLIGHT * len(flights), self._spaced // 2)
             self._due = self._spaced + max(self._spacing, far)
@@ -385,7 +394,7 @@ class History:
         self._spaced, self._due = step, step + self._spacing
 
     def _nearest(self, step: int) -> tuple[int, State]:
-        """The last state that is known and not after `step`, a checkpoint or the present one."""
+        """Return the latest known step and state up to `step`: a checkpoint or the current one."""
         branch, limit = self.branch, step
         while not (spaced := list(branch.checkpoints)) or spaced[0] > limit:
             assert branch.parent is not None, "the trunk begins with a checkpoint"
@@ -396,7 +405,7 @@ class History:
         return near, branch.checkpoints[near].state()
 
     def _bring_back(self, step: int) -> None:
-        """Have this state at hand, and those before it: whoever goes there may undo more."""
+        """Cache the state of `step` and those just before it, because an undo often follows."""
         near, state = self._nearest(step)
         if step - near > LAST:
             near, state = step - LAST, self._forward(near, state, step - LAST)
@@ -407,14 +416,15 @@ class History:
 
 
 def _until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
-    """What is kept of the steps up to this one."""
+    """Return the entries for the steps up to `step`."""
     return {s: what for s, what in kept.items() if s <= step}
 
 
 @contextmanager
 def uninterrupted() -> Iterator[None]:
-    """Without the garbage collector, which costs a run of small immutable values most of its time
-    and finds nothing, since they make no cycles."""
+    """Pause the garbage collector. It takes most of a run's time and finds nothing, because
+    immutable values form no cycles.
+    """
     was_on = gc.isenabled()
     gc.disable()
     try:

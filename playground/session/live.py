@@ -21,21 +21,21 @@ from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
 BUSY = 16
-"""Message delays per node after which traffic that never ends stops postponing timers."""
+"""The message delays per node after which endless traffic stops postponing timers."""
 
 BACKLOG = 2
-"""Messages per node that arrive from a backlog between two timers."""
+"""The backlog messages per node that are delivered between two timers."""
 
 
 def needs_perfect_detector(properties: Iterable[Property]) -> bool:
-    """Safety that rests on synchrony needs a detector that never suspects a running node."""
+    """Check whether safety relies on synchrony, so that no running node may be suspected."""
     return any(p.kind != "eventually" and "synchrony" in p.needs for p in properties)
 
 
 class LiveSchedule:
-    """Keeps healthy leaders, and replaces those that are missing, crashed or partitioned.
+    """A schedule that keeps healthy leaders and replaces missing, crashed or partitioned ones.
 
-    It ends when nothing can happen, or when no message can arrive and `enough` holds.
+    It ends when nothing can happen, or when no message is deliverable and `enough` holds.
     """
 
     def __init__(
@@ -48,7 +48,7 @@ class LiveSchedule:
         self.seed = seed
         self._messages = FairSchedule(seed)
         self._perfect = needs_perfect_detector(properties)
-        self._settled: tuple[object, ...] = ()  # the oracles have nothing to add in this situation
+        self._settled: tuple[object, ...] = ()  # the last situation with no reports due
 
     def next(self, state: State) -> SessionAction | None:
         action = self._messages.pending(state)
@@ -63,7 +63,7 @@ class LiveSchedule:
         return action
 
     def report(self, state: State) -> Ask | None:
-        """Return the next oracle report that is news to its node."""
+        """Return the next oracle report that its node has not yet received."""
         world = state.world
         situation = world.down, world.cuts, state.reports
         if situation == self._settled:
@@ -79,7 +79,7 @@ class LiveSchedule:
 
 
 class Steady:
-    """Tells when a live run has become steady: every timer had its turn and no node changed.
+    """Detects a steady state in a live run: every timer has fired and no node has changed.
 
     `nodes` returns the part of a world that is compared.
     """
@@ -107,15 +107,21 @@ def _when_quiet(state: State) -> SessionAction | None:
 
 
 def _stops_time(state: State, fire: Fire) -> bool:
-    """Does this timer keep firing at one instant?  A layer written without clocks sets timers that
-    are always due, and a failure detector below it would never time out."""
+    """Check whether a timer keeps firing at one instant.
+
+    A layer written without clocks sets timers that are always due, so a failure detector below it
+    would never time out.
+    """
     fired = state.fired.get((fire.pid, fire.timer), 0)
     return state.world.time is not None and fired > state.clock.elapsed + len(state.world.nodes)
 
 
 def _is_backlog(state: State, key: int) -> bool:
-    """Had this message long been stuck when the last timer fired?  A long partition leaves hundreds
-    of stale retransmissions, and the cluster should not stand still until all have arrived."""
+    """Check whether a message had long been stuck when the last timer fired.
+
+    A long partition leaves hundreds of stale retransmissions, and the cluster should not stall
+    until all have arrived.
+    """
     world, model = state.world, state.world.rules.model
     if model.fifo or model.timing != "async" or not world.timers:
         return False
@@ -143,8 +149,9 @@ def _starved(state: State, depth: int) -> Fire | None:
 
 
 def _earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:
-    """Of equal deadlines the older timer fires first, so a heartbeat beats the timeout that it
-    restarts even if neither declares a duration."""
+    """Fire the timer with the earliest deadline. On a tie the older one fires, so a heartbeat
+    precedes the timeout that it restarts even if neither declares a duration.
+    """
     running = state.clock.running
     first = min(timers, key=lambda t: (running[t].due, running[t].order), default=None)
     return None if first is None else Fire(*first)
@@ -161,8 +168,9 @@ def _connected(world: World, one: Pid, other: Pid) -> bool:
 
 
 def _leaders(state: State) -> Iterator[Ask]:
-    """Omega: each node follows the best connected node that it can reach.  Of equals it takes the
-    one with most followers, so a node that returns does not depose its successor."""
+    """Yield Omega's reports: each node follows the best-connected node that it can reach. Ties go
+    to the node with the most followers, so a recovered node does not depose its successor.
+    """
     world = state.world
     nodes = _takers(world, Appoint)
     peers = {pid: [other for other in nodes if _connected(world, pid, other)] for pid in nodes}
@@ -173,8 +181,9 @@ def _leaders(state: State) -> Iterator[Ask]:
 
 
 def _suspicions(state: State, perfect: bool) -> Iterator[Ask]:
-    """A failure detector: perfect, or eventually perfect at nodes that can take a suspicion
-    back."""
+    """Yield a failure detector's reports: perfect, or eventually perfect at nodes that can revoke a
+    suspicion.
+    """
     world = state.world
     forgiving = set(_takers(world, Clear))
     for pid in _takers(world, Accuse):
@@ -187,7 +196,7 @@ def _suspicions(state: State, perfect: bool) -> Iterator[Ask]:
 
 
 def _membership(state: State) -> Iterator[Ask]:
-    """A membership service, which only ever excludes crashed nodes."""
+    """Yield the reports of a membership service that excludes only crashed nodes."""
     world = state.world
     members = _takers(world, NewView)
     view = NewView(tuple(members))

@@ -1,4 +1,4 @@
-"""What takes long, a part at a time: a screen tells how far it is, and keys may stop it."""
+"""Long tasks that run in slices, so that the screen can show progress and the user can cancel."""
 
 from __future__ import annotations
 
@@ -18,24 +18,24 @@ from playground.values import replace
 T = TypeVar("T")
 
 Parts = Generator[int, None, T]
-"""Work that yields how much of it is done by now, and returns what it has come to."""
+"""A generator that yields the amount of work done so far and returns its result."""
 
 LEAST = 16
-"""Steps that a part of a run has at least."""
+"""The minimum number of steps in a slice of a run."""
 
 PART = 0.01
-"""Seconds that one should take."""
+"""The target duration of a slice, in seconds."""
 
 
 class Cancelled(Exception):
-    """Raised in work that is to end where it is.  What was done stays done and goes on record."""
+    """Thrown into a task to stop it. Finished steps are kept and recorded."""
 
 
 class LongTask(Generic[T]):
-    """Drives such work.  Meanwhile nothing else may be done with its session.
+    """Drives a task in slices. Its session must not be used for anything else meanwhile.
 
-    over     there is no more to do, or it was stopped
-    result   what it has come to; None if it was stopped before it came to anything
+    over    the task has finished or was stopped
+    result  its result; None if it was stopped before it had one
     """
 
     def __init__(self, heading: str, total: int, parts: Parts[T]) -> None:
@@ -47,27 +47,27 @@ class LongTask(Generic[T]):
         self._parts = parts
 
     def go_on(self, seconds: float) -> None:
-        """For about so long, until it is `over`.  Raises BadInput if it can't be done."""
+        """Work for about `seconds`, or until the task is over. Raises BadInput if it fails."""
         until = perf_counter() + seconds
         while not self.over and perf_counter() < until:
             self._advance(lambda: next(self._parts))
 
     def stop(self) -> None:
-        """It may need a moment until it is over."""
+        """Cancel the task. It may need further slices before it is over."""
         if not (self.over or self.stopped):
             self.stopped = True
             if getgeneratorstate(self._parts) == GEN_CREATED:
-                self._advance(lambda: next(self._parts))  # else it could not tidy up
+                self._advance(lambda: next(self._parts))  # start it, so that it can clean up
             if not self.over:
                 self._advance(lambda: self._parts.throw(Cancelled()))
 
     def end(self) -> T | None:
-        """All that is left after `stop`; returns the result."""
+        """Cancel the task, wait until it is over and return its result."""
         self.stop()
         return self.finish()
 
     def finish(self) -> T | None:
-        """All that is left; returns the result.  Raises BadInput."""
+        """Run the task to its end and return its result. Raises BadInput."""
         while not self.over:
             self.go_on(1)
         return self.result
@@ -85,13 +85,13 @@ class LongTask(Generic[T]):
 
 
 class Pace:
-    """How many steps the next part of a run has, or of several runs that keep pace."""
+    """The adaptive number of steps per slice, for one run or several runs in lockstep."""
 
     def __init__(self) -> None:
         self.steps = LEAST
 
     def adapt(self, spent: float) -> None:
-        """The last part took so many seconds."""
+        """Adjust the number of steps after a slice that took `spent` seconds."""
         wanted = int(self.steps * PART / max(spent, 1e-6))
         self.steps = max(LEAST, min(wanted, 2 * self.steps))
 
@@ -99,11 +99,12 @@ class Pace:
 def run_in_parts(
     session: Session, command: c.RunCommand, before: int = 0, pace: Pace | None = None
 ) -> Parts[None]:
-    """Comes to the same as `session.do(command)`; stopped, to the same run of fewer steps.  If a
-    step can't be taken, it raises BadInput, and none was.
+    """Execute a run command in slices, with the same result as `session.do(command)`.
 
-    before  steps of other work that were done before
-    pace    if somebody else adapts it
+    If cancelled, record a shorter run. If a step fails, roll back all steps and raise BadInput.
+
+    before  the steps of earlier work, added to the progress
+    pace    a shared pace that the caller adapts
     """
     own = Pace()
     mark, schedule, done = session.history.mark(), session.schedule(command), 0
@@ -127,7 +128,7 @@ def run_in_parts(
 
 
 def _take(session: Session, schedule: Schedule, steps: int, left: int) -> int:
-    """Moments are kept at hand only where the run ends."""
+    """Run one slice, caching states only near the end of the run."""
     if left < LAST or not isinstance(schedule, FairSchedule | RandomSchedule):
         return session.run(schedule, steps)
     with uninterrupted():
@@ -140,8 +141,11 @@ def carry_out(
     refused: Callable[[int, BadInput], None],
     done: int = 0,
 ) -> Parts[None]:
-    """One after the other.  `refused` is told of those that can't be done, by their place in the
-    row, and raises an error if the others are not to be done then.  `done` counts from there."""
+    """Execute commands in order, counting progress from `done`.
+
+    `refused` is called with the index and error of each command that fails. It may raise to skip
+    the rest.
+    """
     for i, command in enumerate(commands):
         try:
             if isinstance(command, c.RunCommand) and command.long:
@@ -155,5 +159,5 @@ def carry_out(
 
 
 def steps_of(command: c.Command) -> int:
-    """About how many steps it takes."""
+    """Estimate the number of steps that a command takes."""
     return command.steps if isinstance(command, c.RunCommand) else 1

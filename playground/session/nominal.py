@@ -1,8 +1,9 @@
-"""What the live schedule remembers of a run: nominal timer deadlines, and what oracles reported.
+"""The live schedule's state: nominal timer deadlines and the latest oracle reports.
 
-It is part of the session's state and not of the world, so searches never see it.  Every action
-updates it, whoever chose the action.  The live schedule is therefore a function of the state: it
-continues the same way after an undo, a replay, or a run taken one step at a time.
+It is part of the session's state and not of the world, so searches never see it. Every action
+updates it, whether the user or a schedule chose the action. The live schedule is therefore a
+function of the state: it continues the same way after an undo, a replay, or a run taken one step at
+a time.
 """
 
 from __future__ import annotations
@@ -96,7 +97,7 @@ class NominalClock(Record):
 
 
 Topic = tuple[Pid, Pid | type[Input]]
-"""A node, and what a report to it is about: another node, the leader, or the membership."""
+"""A node and the subject of a report to it: another node, the leader, or the membership."""
 
 Reports = PersistentMap[Topic, Input | None]
 """The latest oracle report on each topic; None if the node may have lost it in a crash."""

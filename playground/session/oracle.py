@@ -1,4 +1,4 @@
-"""What the failure detectors of a run told, step by step, and whether that was true."""
+"""Collects the outputs of a run's failure detectors, and checks which detector classes they fit."""
 
 from __future__ import annotations
 
@@ -10,20 +10,20 @@ from playground.session.history import History
 from playground.session.state import State
 
 PATIENCE = 2_000
-"""Steps that a witness hears at once."""
+"""The maximum number of steps to process in one call."""
 
 KEPT = 500
-"""Moments that a witness remembers."""
+"""The number of steps whose results are cached."""
 
 
 def scenes(history: History) -> Iterator[Scene]:
-    """What the detectors of a run told, step by step, for `detector.satisfied`."""
+    """Yield the detectors' outputs at each step of a run, for `detector.satisfied`."""
     yield _beginning(history)
     yield from _told(history, 1)
 
 
 def _beginning(history: History) -> Scene:
-    """What they told as they started."""
+    """Return the detectors' initial outputs."""
     first = history.at(0).world
     leaders = tuple((d.pid, Leader(d.leader)) for d in first.all(Detector) if d.leader)
     return Scene(frozenset(first.rules.pids) - first.down, leaders)
@@ -38,20 +38,21 @@ def _told(history: History, first: int) -> Iterator[Scene]:
 
 
 class Witness:
-    """Which classes of detectors may have told what was told in a session.  It keeps up with the
-    session: what it has heard once, it need not hear again, also after an undo."""
+    """Tracks which detector classes fit the outputs of a session. Results are cached, so steps are
+    not processed twice, even after an undo.
+    """
 
     def __init__(self, history: History) -> None:
         self._history = history
-        self._known: dict[int, tuple[State, Opinions]] = {}  # by step, in the order of hearing
+        self._known: dict[int, tuple[State, Opinions]] = {}  # by step, oldest entry first
 
     @property
     def needed(self) -> bool:
-        """Is there a detector at all?"""
+        """Whether the protocol has a failure detector."""
         return bool(self._history.state.world.all(Detector))
 
     def classes(self) -> tuple[str, ...] | None:
-        """As of now; None if it would take too long to find out."""
+        """Return the classes that fit the run so far, or None if that would take too long."""
         step, state = self._history.step, self._history.state
         known, opinions = self._nearest(step)
         if step - known > PATIENCE:
@@ -68,7 +69,7 @@ class Witness:
         return opinions.classes()
 
     def _nearest(self, step: int) -> tuple[int, Opinions]:
-        """The last moment on this line that was heard of."""
+        """Return the latest cached result on the current branch, up to `step`."""
         for known in sorted((k for k in self._known if k <= step), reverse=True):
             state, opinions = self._known[known]
             if self._history.at_hand(known) is state:

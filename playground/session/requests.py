@@ -14,7 +14,7 @@ from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_ti
 from playground.values import Record, replace
 
 KEPT = 50
-"""Requests in the list.  Beyond that, the oldest settled one is dropped."""
+"""The maximum length of the list. Beyond it, the oldest settled request is dropped."""
 
 
 class ClientRequest(Record):

@@ -1,4 +1,4 @@
-"""From commands to deeds: which messages, timers, nodes and fields the words mean here and now."""
+"""Resolves commands to actions, by looking up the messages, timers, nodes and fields they name."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ Wanted = dict[type[Event], dict[str, Any]]
 """Kinds of events, each with the values that some of its fields must have."""
 
 SHOWN = 8
-"""How many of the things that are there an error lists."""
+"""The maximum number of messages to list in an error."""
 
 
 class Resolver:
-    """Knows the words of one protocol and its nodes."""
+    """Resolves names against one protocol and its nodes."""
 
     def __init__(self, protocol: ProtocolFile, start: World) -> None:
         self._protocol = protocol
@@ -47,8 +47,9 @@ class Resolver:
         return name
 
     def check(self, command: c.Command) -> None:
-        """Raises BadInput if a name in it can't be known at any moment: of a node, a kind of
-        message, timer or input, a field, or for a value that does not fit."""
+        """Raise BadInput for an error that does not depend on the state: an unknown node, event or
+        field, or a value of the wrong type.
+        """
         match command:
             case c.MessageCommand(_, which):
                 self._selected(which)
@@ -76,7 +77,7 @@ class Resolver:
                 self.node(name)
 
     def _selected(self, selector: c.Selector) -> Wanted | None:
-        """The kinds that a selector names; None for all."""
+        """Return the message kinds that a selector names, or None for all."""
         if selector.id:
             return None
         any_kind = selector.kind == "*"
@@ -87,7 +88,7 @@ class Resolver:
         return wanted
 
     def _wanted(self, base: type[Event], name: str, fields: c.Fields) -> Wanted:
-        """The events of this name that may have these fields; each layer may have its own."""
+        """Return the event classes with this name and these fields. Each layer may have its own."""
         found: Wanted = {}
         wrong: list[BadInput] = []
         for kind in self._protocol.namesakes(base, name):
@@ -100,8 +101,11 @@ class Resolver:
         return found
 
     def flights(self, state: State, selector: c.Selector) -> list[InFlightMessage]:
-        """The copies in flight that the selector means, oldest first; at least one.  A selector
-        without a star means one message: copies that say the same count as one."""
+        """Return the messages in flight that match a selector, oldest first.
+
+        Without a wildcard, the selector must match one message; identical copies count as one.
+        Raises BadInput if there is no match.
+        """
         if selector.id:
             flight = state.flight(selector.id)
             if flight is None:
@@ -112,11 +116,11 @@ class Resolver:
         if not found:
             raise BadInput(f"no {selector} is in flight; {_list(state.in_flight())}")
         if not selector.wild and len({f.envelope for f in found}) > 1:
-            raise BadInput(f"{selector} may mean {_either(found)}; name one by its id")
+            raise BadInput(f"{selector} matches {_either(found)}; name one by its id")
         return found if selector.wild else found[:1]
 
     def means(self, selector: c.Selector, envelope: Envelope) -> bool:
-        """Is this one of the messages that a selector without an id tells?"""
+        """Check whether an envelope matches a selector that has no id."""
         return _fits(envelope, selector, self._selected(selector))
 
     def edit(self, state: State, command: c.EditCommand) -> EditInFlight:
@@ -126,7 +130,7 @@ class Resolver:
         return EditInFlight(flight.key, replace(message, **changed))
 
     def forge(self, command: c.ForgeCommand) -> list[Forge]:
-        """One forgery for each receiver."""
+        """Return one forgery for each receiver."""
         message = self.build(Message, command.kind, command.fields)
         src = self.node(command.src)
         path = tuple(notation.value(step, Any, self._protocol.classes) for step in command.layer)
@@ -144,7 +148,7 @@ class Resolver:
         return ask
 
     def oracle(self, state: State, command: c.OracleCommand) -> list[AskNode]:
-        """What the processes that are meant are to believe: one, or all that are up."""
+        """Return the detector inputs for the named process, or for all running processes."""
         who, world = self.node(command.who), state.world
         up = [pid for pid in self._pids if pid not in world.down]
         pids = up if command.pid == ANYBODY else [self.node(command.pid)]
@@ -154,12 +158,15 @@ class Resolver:
             if command.verb in (taken := beliefs(world.nodes[pid]))
         ]
         if not found:
-            raise BadInput(f"{command} reaches nobody: you are not the failure detector here")
+            raise BadInput(
+                f"{command} has no effect: no node here takes this failure detector input"
+            )
         return found
 
     def fire(self, state: State, command: c.FireCommand) -> list[Fire]:
-        """The set timers that are meant: of one node, or of all.  Where layers have timers
-        of one name, `omega.Beat` tells which layer's."""
+        """Return the matching timers of one node or all. A prefix, as in `omega.Beat`, selects a
+        layer.
+        """
         path, _, name = command.timer.rpartition(".")
         wanted = self._wanted(_sort(command), name, command.fields)
         if command.pid != ANYBODY:
@@ -177,7 +184,7 @@ class Resolver:
             raise BadInput(f"{command.pid} has not set {command.timer}; {there}")
         if command.pid != ANYBODY and len(found) > 1:
             names = " or ".join(str(f.timer) for f in found)
-            raise BadInput(f"{command} may mean {names}; say which by its layer or its fields")
+            raise BadInput(f"{command} matches {names}; add its layer or its fields")
         return found
 
     def cut(self, command: c.CutCommand) -> CutLinks:
@@ -194,7 +201,7 @@ class Resolver:
         members = [name for group in command.groups for name in group]
         twice = sorted({name for name in members if members.count(name) > 1})
         if twice:
-            raise BadInput(f"{twice[0]} can't be on both sides of a cut")
+            raise BadInput(f"{twice[0]} can't be on both sides of a partition")
         return CutLinks(_across(command.groups))
 
     def heal(self, state: State, command: c.HealCommand) -> Heal:
@@ -206,7 +213,7 @@ class Resolver:
         return Heal(frozenset({link}))
 
     def clock(self, command: c.ClockCommand) -> list[SetClock]:
-        """One setting for each clock that is meant."""
+        """Return one action for each clock that the command names."""
         pids = self._pids if command.pid == ANYBODY else [self.node(command.pid)]
         return [SetClock(pid, command.rate, command.offset, command.strobe) for pid in pids]
 
@@ -221,7 +228,9 @@ class Resolver:
         return [self._corrupt(state, pid, command.strategy) for pid in found]
 
     def _corrupt(self, state: State, pid: Pid, strategy: str, to: Sequence[Pid] = ()) -> Corrupt:
-        """To whom it has fallen silent, it stays so, whatever it does besides."""
+        """Corrupt a node with a strategy. It stays silent towards the nodes that it already
+        ignores.
+        """
         if not strategy:
             return Corrupt(pid)
         role: Any = type(state.world.nodes[pid])
@@ -234,7 +243,7 @@ class Resolver:
         return Corrupt(pid, silent_to(follows, role._ignores) if role._ignores else follows)
 
     def build(self, base: type[E], name: str, fields: c.Fields) -> E:
-        """An event of this name and these fields, all of them."""
+        """Build an event from its name and fields. Raises BadInput if a field is missing."""
         kind: Any
         kind, values = next(iter(self._wanted(base, name, fields).items()))
         optional = len(kind.__struct_defaults__)
@@ -301,12 +310,12 @@ def _name(flight: InFlightMessage) -> str:
 
 
 def _sort(command: c.FireCommand) -> type[Timer]:
-    """What may stand in such a command."""
+    """Return the base class of the events that this command accepts."""
     return Choice if isinstance(command, c.ChooseCommand) else Timer
 
 
 def _require_layer(node: Role, path: Path) -> None:
-    """Raises BadInput if the path can't lead to a layer.  Which keys there are may change."""
+    """Raise BadInput if the path can't lead to a layer. A key need not exist yet."""
     while path:
         if path[0] not in node.layers:
             raise BadInput(unknown(f"layer of {node.pid}", str(path[0]), node.layers))
@@ -315,7 +324,7 @@ def _require_layer(node: Role, path: Path) -> None:
             raise BadInput(f"{node.pid} has many layers {place[0]}; add a key: {place[0]}.KEY.")
         try:
             below = layer_at(node, place)
-        except Exception as error:  # whatever somebody's protocol raises for a strange key
+        except Exception as error:  # a protocol may raise anything for an unexpected key
             raise BadInput(f"{node.pid} has no layer {dotted(place)}") from error
         if below is None:
             if path:

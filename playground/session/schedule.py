@@ -1,4 +1,4 @@
-"""Schedules: who moves next when nobody chooses."""
+"""Schedules, which choose the next action when the user does not."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from playground.session.state import InFlightMessage, State
 from playground.session.transitions import MessageAction, SessionAction
 from playground.values import Record
 
-OUT_OF_ORDER = "older messages are before it"
+OUT_OF_ORDER = "older messages are ahead of it"
 
 
 class Flights(Protocol):
@@ -29,7 +29,7 @@ class Flights(Protocol):
 
 
 class Present(Protocol):
-    """As much of a State as the schedules look at."""
+    """The part of a State that schedules read."""
 
     @property
     def world(self) -> WorldView: ...
@@ -47,7 +47,7 @@ class Present(Protocol):
 
 
 def why_not(state: Present, flight: InFlightMessage) -> str | None:
-    """Why this copy can't be delivered now, or None if it can."""
+    """Return why a message can't be delivered now, or None if it can."""
     if flight.held:
         return "it is held"
     world, envelope = state.world, flight.envelope
@@ -60,27 +60,29 @@ def why_not(state: Present, flight: InFlightMessage) -> str | None:
 
 
 def flows(world: WorldView) -> bool:
-    """Can every message that is not held be delivered?"""
+    """Check whether every message that is not held can be delivered."""
     model = world.rules.model
     return not (world.down or world.cuts or world.choosing or model.fifo or model.capacity)
 
 
 class Schedule(Protocol):
-    """Follows one run forward and says what to do next; None when nothing can happen."""
+    """Chooses the next action of one run, or None when nothing can happen."""
 
     def next(self, state: State) -> SessionAction | None: ...
 
 
 class FairSchedule:
-    """The oldest message that can be delivered; a timer only when there is none, and of the timers
-    the one that has waited longest since it fired.  What a node has to choose comes first; the seed
-    and the number of the step decide it."""
+    """Delivers the oldest deliverable message. If there is none, fires the least recently fired
+    timer.
+
+    A node's pending choice comes first, and is determined by the seed and the step number.
+    """
 
     def __init__(self, seed: int = 0) -> None:
         self.seed = seed
         self._stuck: list[int] = []  # keys of older messages that could not be delivered
-        self._next: int | None = None  # no message in flight has a key between those and this one
-        self._bars: object = None  # who was down and what was cut when those were looked at last
+        self._next: int | None = None  # the first key that has not been examined
+        self._bars: object = None  # the crashes and cuts when `_stuck` was last examined
 
     def next(self, state: Present) -> SessionAction | None:
         action = self.pending(state)
@@ -96,9 +98,9 @@ class FairSchedule:
         if self._next is None:
             self._next = min((f.key for f in state.in_flight()), default=state.keys)
         world = state.world
-        model = world.rules.model  # on such links each step may let older messages through
+        model = world.rules.model  # on FIFO or bounded links, any step may unblock a message
         bars = world.down, world.cuts, (model.capacity or model.fifo) and state.step
-        if self._stuck and bars != self._bars:  # nobody releases any of them
+        if self._stuck and bars != self._bars:  # a schedule never releases held messages
             self._stuck = [key for key in self._stuck if key in flights]
             for key in self._stuck:
                 if why_not(state, flights[key]) is None:
@@ -116,15 +118,17 @@ class FairSchedule:
 
 
 def drawn(world: WorldView, lot: float) -> Fire:
-    """One of the options of the choice that is made first; `lot` is from 0 to 1."""
+    """Pick an option of the first pending choice, using a random number `lot` in [0, 1)."""
     every = options(world)
     first = [(pid, o) for pid, o in every if (pid, o.path) == (every[0][0], every[0][1].path)]
     return Fire(*first[int(lot * len(first))])
 
 
 def ripe(state: Present) -> list[tuple[Pid, Timer]]:
-    """The timers that may fire: all that are set; where there is time, those that are due; and in
-    rounds each of them once a round.  The one that fired longest ago, or never, comes first."""
+    """Return the timers that may fire, least recently fired first.
+
+    That is every set timer; with clocks, only those that are due; in rounds, each once per round.
+    """
     time, timers = state.world.time, state.world.timers
     if time is not None:
         timers = frozenset(t for t in timers if time.is_due(*t))
@@ -137,8 +141,9 @@ def ripe(state: Present) -> list[tuple[Pid, Timer]]:
 
 
 def when_idle(state: Present) -> SessionAction | None:
-    """What happens when no message can arrive: a timer fires, or the round is over, or time passes
-    until the next timer is due.  None: nothing can happen."""
+    """Return the action for when no message is deliverable: fire a timer, end the round, or advance
+    time to the next deadline. Return None if nothing can happen.
+    """
     if timers := ripe(state):
         return Fire(*timers[0])
     if state.world.rules.model.timing == "rounds":
@@ -148,8 +153,7 @@ def when_idle(state: Present) -> SessionAction | None:
 
 
 class Odds(Record):
-    """How likely a random step is each fault; and how many crashes there may be in all, or of each
-    role."""
+    """The probability of each fault per random step, and the crash budget in total or per role."""
 
     loss: float = 0.0
     duplicate: float = 0.0
@@ -158,7 +162,7 @@ class Odds(Record):
 
 
 class Luck:
-    """Draws lots, and by them the faults that befall a run."""
+    """A seeded random source that injects faults into a run."""
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         random = Random(seed)
@@ -171,11 +175,11 @@ class Luck:
         return int(self.draw() * bound)
 
     def pass_over(self, lots: int) -> None:
-        """As if so many had been drawn: each takes two numbers of 32 bits from the generator."""
+        """Skip `lots` draws. Each draw takes two 32-bit words from the generator."""
         self._bits(64 * lots)
 
     def of_node(self, state: Present) -> SessionAction | None:
-        """A node that crashes now, or comes back."""
+        """Draw a crash or a recovery, or None."""
         odds, world = self.odds, state.world
         if not odds.crashes or self.draw() > 0.1:
             return None
@@ -194,12 +198,11 @@ class Luck:
         return Crash(pid)
 
     def of_time(self, state: Present) -> SessionAction | None:
-        """Time passes though something else could happen, or a clock goes faster or slower; as far
-        as the model allows."""
+        """Draw an early advance of time or a clock rate change, within the model, or None."""
         world = state.world
         if world.time is None or self.draw() > 0.3:
             return None
-        assert isinstance(world, World), "only the value of a world has time"
+        assert isinstance(world, World), "batches do not support clocks"
         drift = world.rules.model.drift
         if drift and self.draw() < 0.3:
             pid = world.rules.pids[self.below(len(world.rules.pids))]
@@ -208,7 +211,7 @@ class Luck:
         return Elapse(by * Instant(1 + self.below(2), 2)) if by else None
 
     def of_message(self, state: Present, key: int) -> SessionAction:
-        """What becomes of a message that could be delivered."""
+        """Draw whether a deliverable message is delivered, dropped or duplicated."""
         if state.world.rules.accesses(state.flights[key].envelope):
             return MessageAction("deliver", key)
         loss = self.odds.loss
@@ -222,7 +225,7 @@ class Luck:
 
 
 class Unlucky:
-    """Another schedule, with faults."""
+    """Wraps a schedule and injects random faults."""
 
     def __init__(self, schedule: Schedule, luck: Luck) -> None:
         self._schedule = schedule
@@ -236,24 +239,24 @@ class Unlucky:
 
 
 STUCK = -1
-"""Stands for a message that can't be delivered as long as this run goes on."""
+"""The placeholder for a message that stays undeliverable for the rest of this run."""
 
 
 class RandomSchedule:
-    """Any message that can be delivered and any timer, all equally likely; faults by their odds.
-    Where there is time it passes now and then, also while messages are on their way.
+    """Picks uniformly among deliverable messages and timers, and injects faults by their odds.
 
-    It draws until it has one that can be delivered, and puts the others back.  Of those that stay
-    stuck, since nobody else heals or releases anything meanwhile, it only keeps the places: there
-    may be a great many.
+    With clocks, time also advances at random while messages are in flight.
+
+    The schedule draws until it finds a deliverable message, and puts the others back. Nothing heals
+    or releases during a run, so the many messages that stay stuck are kept only as placeholders.
     """
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
         self._luck = Luck(seed, odds)
-        self._keys: list[int] = []  # of the messages in flight, and some more; or STUCK
+        self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK
         self._known = 0
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
-        self._open = 0  # how many of the list are not STUCK
+        self._open = 0  # the number of entries that are not STUCK
 
     def next(self, state: Present) -> SessionAction | None:
         luck, world = self._luck, state.world
@@ -275,7 +278,7 @@ class RandomSchedule:
         return MessageAction("deliver", key)
 
     def _draw(self, state: Present) -> int | None:
-        """A deliverable message."""
+        """Draw the key of a deliverable message, or None if there is none."""
         keys, flights, draw = self._keys, state.flights, self._luck.draw
         world = state.world
         free = flows(world)
@@ -305,11 +308,11 @@ class RandomSchedule:
         return None if key == STUCK else key
 
     def _look(self, state: Present, forever: bool) -> None:
-        """Enter the messages that are new, of those that are stuck `forever` the places."""
+        """Add new messages to the list. If `forever` is set, undeliverable ones become STUCK."""
         flights, known = state.flights, self._known
         new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
         self._known = state.keys
-        if self._drawn in flights:  # something else was done with it, or instead
+        if self._drawn in flights:  # it was drawn but is still in flight
             new.insert(0, self._drawn)
         if forever:
             for i, key in enumerate(new):
@@ -321,8 +324,10 @@ class RandomSchedule:
 
 
 def stays(world: WorldView) -> bool:
-    """Does a message that can't be delivered stay so, unless somebody recovers or heals something?
-    Not where older ones are waited for, nor where it is lost in the end."""
+    """Check whether an undeliverable message stays so until a recovery or a heal.
+
+    That is not so if it may be waiting for older messages, or if it is eventually lost.
+    """
     model = world.rules.model
     loose = not model.fifo and model.timing != "rounds" and model.delay is None
     return loose and model.capacity is None

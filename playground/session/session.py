@@ -1,4 +1,4 @@
-"""A session: one protocol, set up, with a present moment and a history, driven by commands."""
+"""A session: a protocol with its set-up, current state and history, driven by commands."""
 
 from __future__ import annotations
 
@@ -54,11 +54,11 @@ from playground.text.grammar import parse
 from playground.values import replace
 
 _MOMENT = re.compile(r"(?:b(\d{1,6})\.)?(\d{1,9})|b(\d{1,6})")
-"""A step, one of a branch, or the end of a branch."""
+"""A position in the history: a step ("7"), a step of a branch ("b2.7") or a branch's end ("b2")."""
 
 
 class Session:
-    """Commands go in, moments come out.  Bad commands raise BadInput and change nothing."""
+    """A run of a protocol, driven by commands. Bad commands raise BadInput and change nothing."""
 
     def __init__(
         self,
@@ -81,11 +81,11 @@ class Session:
         except CannotStep as error:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         self.resolver = Resolver(self.protocol, world)
-        self.seed = 0  # of what the fair schedule chooses for nodes
+        self.seed = 0  # for the choices that the fair schedule makes for nodes
         self._judged: tuple[State, dict[str, Word]] | None = None
         self._led: tuple[Schedule, State] | None = None  # the last schedule, and where it stopped
         self.transcript: list[Entry] = []
-        self.listeners: list[Callable[[str], None]] = []  # hear each command that was carried out
+        self.listeners: list[Callable[[str], None]] = []  # called with each executed command
 
     @property
     def state(self) -> State:
@@ -96,12 +96,14 @@ class Session:
         return self.history.state.world
 
     def say(self, line: str) -> range:
-        """Carry out one line of the notation."""
+        """Parse and execute one line of the notation."""
         return self.do(parse(line))
 
     def do(self, command: c.Command) -> range:
-        """Carry out a command, wholly or not at all.  Returns the numbers of the steps taken, which
-        `past` tells; moves through the history take none."""
+        """Execute a command atomically, and return the numbers of the steps taken (see `past`).
+
+        Undo, redo and goto take no steps.
+        """
         mark = self.history.mark()
         try:
             self._carry_out(command)
@@ -116,7 +118,7 @@ class Session:
         return range(0) if moved else range(mark.step + 1, self.history.step + 1)
 
     def tell(self, command: c.Command) -> None:
-        """This was carried out, and may have begun a branch."""
+        """Record an executed command, which may have started a branch, and notify the listeners."""
         for branch in self.history.branches[1:]:
             if not branch.begun:
                 branch.begun = self._first(branch, command)
@@ -129,11 +131,11 @@ class Session:
             listener(str(command))
 
     def ends(self) -> list[int]:
-        """The steps that led here with which a command ended, in their order."""
+        """Return the steps up to the current one that ended a command, in order."""
         return self.history.branch.ends_until(self.history.step)
 
     def _first(self, branch: Branch, command: c.Command) -> str:
-        """What the command did first on this branch, if it does not say so itself."""
+        """Return a branch's first command. For `step` and `run`, that is the action they chose."""
         if (
             not isinstance(command, c.StepCommand | c.RunCommand)
             or self.history.branch is not branch
@@ -143,8 +145,10 @@ class Session:
         return next((event.command for event in self.past(range(first, first + 1))), str(command))
 
     def refusal(self, line: str) -> str | None:
-        """Why this can't be done now, or None if it can.  Nothing is done; a line that makes no
-        sense raises BadInput."""
+        """Return why a line can't be executed now, or None if it can, without executing it.
+
+        Raises BadInput if the line is invalid.
+        """
         deeds = list(self._deeds(parse(line)))
         try:
             for deed in deeds:
@@ -154,19 +158,20 @@ class Session:
         return None
 
     def actions(self, line: str) -> list[Action]:
-        """What the line would have the core do now; [] if that can't be done.  Raises BadInput for
-        a line that makes no sense."""
+        """Return the core actions for a line, or [] if refused. Raises BadInput if invalid."""
         if self.refusal(line) is not None:
             return []
         return [deed for deed in self._deeds(parse(line)) if isinstance(deed, Action)]
 
     def verdicts(self) -> dict[str, Word]:
-        """One word for each property, of the run that led here."""
+        """Return the verdict of each property on the run so far."""
         return at_once(self.judging())
 
     def judging(self) -> Slowly[dict[str, Word]]:
-        """The verdicts, made step by step: they may take a second, and a screen has keys to wait
-        for.  Not to be gone on with once the session is elsewhere."""
+        """Compute the verdicts incrementally, so that the screen stays responsive.
+
+        Do not resume the generator after the session has moved.
+        """
         if self._judged is None or self._judged[0] is not self.state:
             workload = []
             with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
@@ -176,11 +181,11 @@ class Session:
         return dict(self._judged[1])
 
     def outside(self) -> list[str]:
-        """The assumptions that the run has left, each told once, in the order of leaving."""
+        """Return the assumptions that the run has violated, each once, in order."""
         return list(dict.fromkeys(o.breach.what for o in self.state.outside))
 
     def last(self) -> StepRecord | None:
-        """What happened in the step that led here; None at the start."""
+        """Return the record of the last step, or None at the start."""
         result = self.history.again()
         if result is None:
             return None
@@ -188,7 +193,7 @@ class Session:
         return tell(self.history.at(step - 1), self.history.deed(step), result)
 
     def past(self, steps: range | None = None) -> Iterator[StepRecord]:
-        """These steps of this line (by default all that led here), told."""
+        """Yield the records of these steps of the current branch; by default, all so far."""
         steps = range(1, self.state.step + 1) if steps is None else steps
         if not steps:
             return
@@ -254,10 +259,10 @@ class Session:
                 return [Elapse(by)]
             case c.ClockCommand():
                 return self.resolver.clock(command)
-        raise BadInput(f"{command} can't be done here")
+        raise BadInput(f"{command} is not supported here")
 
     def _on_messages(self, verb: Verb, which: c.Selector) -> None:
-        """A wild selector means those that the verb applies to; at least one."""
+        """Apply a verb to the selected messages. A wildcard skips those it does not apply to."""
         if not which.wild and len(which.dsts) > 1:  # each receiver that is named must get one
             for dst in which.dsts:
                 self._on_messages(verb, replace(which, dsts=(dst,)))
@@ -273,11 +278,14 @@ class Session:
             elif not which.wild:
                 raise BadInput(f"can't {verb} {flight.name} {flight.envelope}: {why}")
         if not done:
-            raise BadInput(f"can't {verb} any {which}; {found[-1].name} can't be, since {why}")
+            raise BadInput(f"can't {verb} any {which}; for {found[-1].name}: {why}")
 
     def _objection(self, verb: Verb, flight: InFlightMessage, wild: bool) -> str | None:
-        """Why the verb does not apply to this copy.  To break the order of a FIFO link is possible,
-        and outside, but never what a wild selector means."""
+        """Return why a verb does not apply to a message, or None.
+
+        Delivering out of order on a FIFO link is allowed, outside the model, but a wildcard never
+        does so.
+        """
         if verb == "deliver":
             why = why_not(self.state, flight)
             return None if why is not None and not wild and why.startswith(OUT_OF_ORDER) else why
@@ -286,23 +294,24 @@ class Session:
         return None
 
     def _crash(self, pid: str, after: int | None) -> SessionAction:
-        """A crash after some effects cuts short the step that `pid` has just taken; if it has
-        taken none, its next."""
+        """Return a crash. With `after`, it interrupts the last step if `pid` took it, else its
+        next.
+        """
         if after is None:
             return Crash(pid)
         return CrashInStep(pid, after) if self.just_ran(pid) else Crash(pid, after)
 
     def just_ran(self, pid: str) -> bool:
-        """Can the step that led here still be cut short by a crash of this node?"""
+        """Check whether a crash of this node can still interrupt the last step."""
         last = self.history.again()
         ran = last is not None and any(h.pid == pid for h in last.step.node_steps)
         return ran and not isinstance(self.history.deed(self.state.step), CrashInStep)
 
     def _replay(self, name: str, to: str) -> ReplayMessage:
-        """The message of this name is looked up in the past, where it was sent."""
+        """Find a past message by its id, and return the action that replays it."""
         number = int(name.strip("m'"))
         if not 1 <= number <= self.state.numbers:
-            known = f"; there are m1 to m{self.state.numbers}" if self.state.numbers else ""
+            known = f"; choose from m1 to m{self.state.numbers}" if self.state.numbers else ""
             raise BadInput(f"no message {name} has been sent yet{known}")
         low, high = 0, self.state.step
         while low < high:
@@ -313,33 +322,32 @@ class Session:
                 low = middle + 1
         sent = self.history.at(low).flight(f"m{number}")
         if sent is None:
-            raise BadInput(f"{name} was lost as it was sent, and can't be replayed")
+            raise BadInput(f"{name} was lost when it was sent, so it can't be replayed")
         if to in ("", sent.envelope.dst):
             return ReplayMessage(number, sent.envelope)
         dst = self.resolver.node(to)
         return ReplayMessage(number, Envelope(sent.envelope.src, dst, sent.envelope.message), dst)
 
     def moment(self, where: str) -> tuple[Branch, int]:
-        """The branch and the step that "7", a bookmark, "b2" (its end) or "b2.7" mean.  Raises
-        BadInput."""
+        """Resolve "7", "b2.7", "b2" or a bookmark to a branch and step. Raises BadInput."""
         history = self.history
         if where in history.bookmarks:
             return history.bookmarks[where]
         match = _MOMENT.fullmatch(where)
         if match is None:
-            names = ", ".join(history.bookmarks) or "none yet"
-            raise BadInput(f"{where} is neither a step nor a bookmark; the bookmarks are {names}")
+            names = ", ".join(history.bookmarks) or "none"
+            raise BadInput(f"{where} is neither a step nor a bookmark; bookmarks: {names}")
         number, step = match[1] or match[3], match[2]
         if number is not None and not 1 <= int(number) <= len(history.branches):
             raise BadInput(f"there is no branch {where}; the last one is b{len(history.branches)}")
         branch = history.branches[int(number) - 1] if number else history.branch
         if step is not None and int(step) > branch.tip:
-            line = branch.name if number else "this line"
-            raise BadInput(f"there is no step {step}; {line} has 0 to {branch.tip}")
+            line = branch.name if number else "this branch"
+            raise BadInput(f"there is no step {step}; {line} has steps 0 to {branch.tip}")
         return branch, branch.tip if step is None else int(step)
 
     def run(self, schedule: Schedule, steps: int) -> int:
-        """Up to so many steps of a schedule, fewer if nothing more can happen; says how many."""
+        """Run a schedule for up to `steps` steps, and return the number taken."""
         self._led = None
         with uninterrupted():
             done = 0
@@ -369,9 +377,11 @@ class Session:
         return old if same and state is self.state else new
 
     def _finish(self) -> None:
-        """Heal, release what is held, have the oracle tell the truth, and run fairly till every
-        goal is reached, or nothing new happens any more.  The live schedule replaces a fair run
-        that only holds one election after another."""
+        """Heal, release held messages, correct the oracles, and run the fair schedule until every
+        goal is reached or the run repeats itself.
+
+        If the fair run only holds one election after another, use the live schedule instead.
+        """
         if self.world.cuts:
             self.history.do(Heal())
         for flight in self.state.in_flight():
@@ -392,11 +402,11 @@ class Session:
         self._led = None  # `run live` must not resume a schedule that stops at the goals
 
     def reached(self, state: State) -> bool:
-        """Are all goals reached in this state?"""
+        """Check whether all goals are reached in this state."""
         return all(p.name in state.goals for p in self.properties if p.kind == "eventually")
 
     def _believe_the_truth(self) -> None:
-        """Again if somebody crashes as it hears it: that changes what is true."""
+        """Correct the oracles' reports, and repeat if a node crashes while handling one."""
         down = None
         while down != self.world.down:
             down = self.world.down
@@ -407,7 +417,7 @@ class Session:
                     self._choose()
 
     def _choose(self) -> None:
-        """A node with an open choice hears nothing else."""
+        """Resolve pending choices, because a node with one handles no other event."""
         for _ in range(PATIENCE):
             if not self.world.choosing:
                 return

@@ -1,4 +1,4 @@
-"""Now in `playground.testing`; tests that older versions wrote import it from here."""
+"""A compatibility alias of `playground.testing`, for tests that older versions generated."""
 
 from playground.simulation.simulate import Outcome as Outcome
 from playground.simulation.simulate import Plan as Plan

@@ -1,7 +1,7 @@
-"""The state of a session at one moment: a world, and what only the people outside know of it.
+"""The state of a session after one step: a world, and bookkeeping that its nodes can't see.
 
-Messages are values in the world and individuals here: each has an id and a provenance.  A state is
-a value too, so undo, branches and "what if" are the same cheap thing as in the core.
+In the world, equal messages are indistinguishable; here each has an id and an origin. A state is
+immutable, so undo, branches and previews are as cheap as in the core.
 """
 
 from __future__ import annotations
@@ -20,15 +20,15 @@ from playground.values import Record
 
 
 class InFlightMessage(Record):
-    """One copy of a message on its way.
+    """One copy of a message in flight.
 
-    key      orders flights by age
-    number   of the message that it is, or is a copy of
-    primes   0 for the original, 1 for its first copy, ...
-    step     at which it was put on its way
-    depth    message delays on the longest chain of causes, its own included
-    writes   disk writes on the longest chain of causes
-    origin   "" if a node sent it; "copy of m3", "forged", "edited from m3", "replay of m3"
+    key     orders messages by age
+    number  the number in its id, which duplicates share with the original
+    primes  0 for the original, 1 for its first duplicate, ...
+    step    the step that sent it
+    depth   message delays on its longest causal chain, including its own
+    writes  disk writes on its longest causal chain
+    origin  "" if a node sent it; "copy of m3", "forged", "edited from m3", "replay of m3"
     """
 
     key: int
@@ -47,14 +47,14 @@ class InFlightMessage(Record):
 
 
 class Outside(Record):
-    """An assumption that the step with this number left."""
+    """A violation of one of the model's assumptions, with its step."""
 
     step: int
     breach: Breach
 
 
 class BrokenProperty(Record):
-    """A property that the step with this number broke first, and how."""
+    """The first violation of a property, with its step and an explanation."""
 
     step: int
     property: str
@@ -62,7 +62,7 @@ class BrokenProperty(Record):
 
 
 class OutputRecord(Record):
-    """What a node told the layer above, at which step, after how many message delays."""
+    """A node's output, with its step and the delays and writes on its longest causal chain."""
 
     output: Output
     step: int
@@ -71,7 +71,7 @@ class OutputRecord(Record):
 
 
 class Depth(Record):
-    """How far the longest chain of causes that leads to a node goes."""
+    """The message delays and disk writes on the longest causal chain that leads to a node."""
 
     delays: int = 0
     writes: int = 0
@@ -81,34 +81,34 @@ class State(Record):
     world: World
     step: int = 0
     flights: PersistentMap[int, InFlightMessage] = PersistentMap()
-    keys: int = 0  # flights so far
-    numbers: int = 0  # messages so far that were no copies
+    keys: int = 0  # messages so far, including duplicates
+    numbers: int = 0  # messages so far excluding duplicates
     depths: PersistentMap[Pid, Depth] = PersistentMap()
     sent: PersistentMap[str, int] = PersistentMap()  # by kind; no self-messages
     writes: PersistentMap[Pid, int] = PersistentMap()
     asks: int = 0
-    ticks: int = 0  # in rounds; the first one begins round 1
-    ticked: int = 0  # the last one was this step
+    ticks: int = 0  # the first tick starts round 1
+    ticked: int = 0  # the step of the last tick
     decisions: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the first of each node
     latest: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last decision of each node
     told: PersistentMap[Pid, OutputRecord] = PersistentMap()  # the last output of each node
     outside: tuple[Outside, ...] = ()
     broken: tuple[BrokenProperty, ...] = ()
-    goals: PersistentMap[str, int] = PersistentMap()  # held since this step
-    fired: PersistentMap[tuple[Pid, Timer], int] = PersistentMap()  # last at this step
+    goals: PersistentMap[str, int] = PersistentMap()  # the step since which each goal holds
+    fired: PersistentMap[tuple[Pid, Timer], int] = PersistentMap()  # the step of the last firing
     requests: Requests = ()
     clock: NominalClock = NominalClock()
     reports: Reports = PersistentMap()
     discards: int = 0  # steps whose handler failed after tampering
 
     def in_flight(self) -> list[InFlightMessage]:
-        """Oldest first."""
+        """Return the messages in flight, oldest first."""
         return [self.flights[key] for key in sorted(self.flights)]
 
     def flight(self, name: str) -> InFlightMessage | None:
-        """The copy in flight with this id."""
+        """Return the message in flight with this id, or None."""
         number, primes = int(name.strip("m'")), name.count("'")
-        likely = self.flights.get(number - 1)  # its place, if nothing was copied before it
+        likely = self.flights.get(number - 1)  # its key, unless duplicates came before it
         for flight in chain([likely] if likely else (), self.flights.values()):
             if flight.number == number and flight.primes == primes:
                 return flight
@@ -116,8 +116,9 @@ class State(Record):
 
 
 def cost(state: State) -> dict[str, Any]:
-    """What the run has cost so far: self-messages are never counted; delays are those of the last
-    decision (protocols.md, section 0.1)."""
+    """Return the cost of the run so far. Self-messages are not counted, and `delays` is the causal
+    depth of the deepest decision.
+    """
     decisions = list(state.decisions.values())
     total = sum(state.sent.values())
     writes = _by_name(state.writes)

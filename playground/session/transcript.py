@@ -12,7 +12,7 @@ from playground.text import commands as c
 
 
 class Position(NamedTuple):
-    """A moment of a history, identified by the branch that first reached it."""
+    """A step of a history, identified by the branch that first reached it."""
 
     branch: Branch
     step: int
@@ -23,7 +23,7 @@ class Position(NamedTuple):
 
 
 class Entry(NamedTuple):
-    """A command, the moment it led to, and the message that it named by id, if any."""
+    """A command, the position that it led to, and the message that it named by id, if any."""
 
     command: c.Command
     end: Position

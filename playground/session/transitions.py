@@ -1,4 +1,4 @@
-"""Deeds: what a session does, with its messages as individuals.  `advance` carries one out."""
+"""Session actions, which refer to individual messages, and `advance`, which applies them."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class EditInFlight(Record):
 
 
 class ReplayMessage(Record):
-    """`to`: the receiver, if it is another one than the message had."""
+    """Sends a past message again. `to` is set if the receiver differs from the original one."""
 
     number: int
     envelope: Envelope
@@ -70,7 +70,7 @@ class ReplayMessage(Record):
 
 
 class CrashInStep(Record):
-    """The step just taken was cut short: `pid` did only its first `after` effects."""
+    """Interrupts the last step with a crash: `pid` performs only its first `after` effects."""
 
     pid: Pid
     after: int
@@ -96,12 +96,12 @@ SessionAction = (
 
 
 def is_choice(deed: SessionAction) -> bool:
-    """Does it say what a node chooses?"""
+    """Check whether an action resolves a node's choice."""
     return isinstance(deed, Fire) and isinstance(deed.timer.bare, Choice)
 
 
 class Transition(Record):
-    """The state after a deed; the action that the core took (None: hold, release) and its step."""
+    """The state after an action, the core action (None for hold and release), and its step."""
 
     state: State
     action: Action | None
@@ -109,7 +109,7 @@ class Transition(Record):
 
 
 def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -> State:
-    """The state in which nothing has been done.  What the nodes sent on starting is in flight."""
+    """Return the initial state, with the messages that nodes sent on start-up in flight."""
     state = State(world, clock=NominalClock().after(node_steps, ()))
     place = {pid: n for n, pid in enumerate(naturally(world.rules.pids))}
     for envelope in sorted(world.network, key=lambda e: (place[e.src], place[e.dst])):
@@ -130,7 +130,7 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
 
 
 def advance(state: State, deed: Any, monitor: Monitor) -> Transition:
-    """Raises NotEnabled or HandlerFailed; `state` stays as it is."""
+    """Apply an action and return the transition. Raises NotEnabled or HandlerFailed."""
     flight: InFlightMessage | None = None
     match deed:
         case MessageAction("deliver" | "drop" | "duplicate" as verb, key):
@@ -162,7 +162,7 @@ def advance(state: State, deed: Any, monitor: Monitor) -> Transition:
 
 
 def _keep_time(before: State, action: Action, step: Step, after: State) -> State:
-    """Update what the live schedule goes by."""
+    """Update the live schedule's nominal clock and oracle reports."""
     clock = before.clock
     if isinstance(action, Fire):
         clock = clock.fired(action.pid, action.timer, after.step, before.keys)
@@ -189,7 +189,7 @@ def _flight(state: State, key: int) -> InFlightMessage:
 def _follow(
     state: State, deed: Any, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
-    """Keep ids, provenance and costs up with what happened."""
+    """Update message ids, origins, requests and costs after a step."""
     flights, base = state.flights, NOWHERE
     if flight is not None and not isinstance(action, Duplicate):
         flights, base = flights.delete(flight.key), Depth(flight.depth, flight.writes)
@@ -205,13 +205,13 @@ def _follow(
             after = _launch(after, step.sent[0], Depth(1, 0), f"replay of m{deed.number}")
         case Forge():
             after = _launch(after, step.sent[0], Depth(1, 0), "forged")
-        case Ask(pid, asked) if not isinstance(asked, Oracle):  # a belief is no demand
+        case Ask(pid, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
             decided = ((node, first.output) for node, first in sorted(state.decisions.items()))
             requests = after_input(state.requests, pid, asked, decided)
             if step.discarded:
                 requests = after_discard(requests)
             after = replace(after, asks=after.asks + 1, requests=requests)
-        case Tick():  # in rounds a delay is a round, also for who hears nothing in it
+        case Tick():  # a round counts as one delay, even for a node that receives nothing
             after = replace(after, ticks=after.ticks + 1, ticked=after.step)
             base = Depth(state.ticks, 0)
         case Fire(pid, timer):
@@ -231,8 +231,10 @@ def _follow(
 
 
 def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> State:
-    """What the nodes did, at the end of the chain of causes `base`; `swallowed` is what was lost as
-    it was sent."""
+    """Record the nodes' sends, writes and outputs, extending the causal chain `base`.
+
+    `swallowed` holds the messages that were lost when they were sent.
+    """
     envelopes = iter(step.sent)
     flights, keys, numbers, depths = state.flights, state.keys, state.numbers, state.depths
     sent, writes, told, requests = state.sent, state.writes, state.told, state.requests
@@ -292,7 +294,7 @@ NOWHERE = Depth()
 
 
 def _launch(state: State, envelope: Envelope, depth: Depth, origin: str) -> State:
-    """A message that gets an id of its own."""
+    """Put a message in flight under a new id."""
     number = state.numbers + 1
     flight = InFlightMessage(
         state.keys, number, 0, envelope, state.step, depth.delays, depth.writes, origin
@@ -303,7 +305,7 @@ def _launch(state: State, envelope: Envelope, depth: Depth, origin: str) -> Stat
 
 
 def _launch_copy(state: State, flight: InFlightMessage, origin: str) -> State:
-    """One more copy of a message: m12'."""
+    """Put a duplicate of a message in flight, under an id such as m12'."""
     primes = 1 + max(
         (f.primes for f in state.flights.values() if f.number == flight.number), default=0
     )
@@ -314,7 +316,9 @@ def _launch_copy(state: State, flight: InFlightMessage, origin: str) -> State:
 
 
 def _forget_lost(state: State, lost: tuple[Envelope, ...]) -> tuple[State, list[Envelope]]:
-    """Messages that were in flight are lost; what is left of `lost` was so as it was sent."""
+    """Remove lost messages from flight. Also return the others, which were lost when they were
+    sent.
+    """
     gone = list(lost)
     flights = state.flights
     for flight in state.in_flight():
@@ -325,7 +329,7 @@ def _forget_lost(state: State, lost: tuple[Envelope, ...]) -> tuple[State, list[
 
 
 def judge(state: State, verdicts: Iterable[tuple[Property, Verdict]]) -> State:
-    """What has been broken or reached by the step that led to `state`."""
+    """Record the properties that the last step violated and the goals that it reached."""
     for p, verdict in verdicts:
         if p.kind == "eventually":
             state = _judge_goal(state, p, bool(verdict))
@@ -345,5 +349,5 @@ def _judge_goal(state: State, p: Property, holds: bool) -> State:
         return replace(state, goals=state.goals.delete(p.name))
     if any(b.property == p.name for b in state.broken):
         return state
-    why = f"it was reached at step {since}, and lost again"
+    why = f"it was reached at step {since} but no longer holds"
     return replace(state, broken=(*state.broken, BrokenProperty(state.step, p.name, why)))

@@ -1,16 +1,16 @@
-"""Verdicts: what may be said of each property after a run that has an end.
+"""Verdicts: the status of each property after a finite run.
 
-A safety property holds or is violated.  Of a goal a finite run can only say more or less:
+A safety property holds or is violated.  A goal has one of these verdicts:
 
-    reached   it is true, or was
-    blocked   not even a fair run from here gets there: it ends, or goes on with nothing but
+    reached   it holds, or has held
+    blocked   even a fair continuation does not reach it: the run ends, or continues with only
               retransmissions and ever higher ballots
-    livelock  the run has gone round in a circle without it: a state came back, modulo the rank of
-              ballots and the hour
-    open      none of these yet, or it only waits for an input that users have still to give
+    livelock  the run has completed a cycle without reaching it: a state recurred, comparing
+              ballots by rank and ignoring the time
+    open      none of these yet, or it only waits for an input that users have yet to give
 
-A broken property is a bug, if the model makes all assumptions that the property needs and the run
-has left none of them; else it is as the theory says.
+A violation is a bug if the model makes all assumptions that the property needs and the run has
+violated none of them.  Otherwise the theory predicts it.
 """
 
 from __future__ import annotations
@@ -34,32 +34,32 @@ from playground.session.transitions import MessageAction, SessionAction, advance
 Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
 PATIENCE = 5_000
-"""Steps of a fair run that are tried before a goal is called open."""
+"""The length of the fair run that is tried before a goal is called open."""
 
 LIVE = 1_000
-"""Steps of the live schedule that are tried where the fair run is no guide."""
+"""The length of the live run that is tried when the fair run is inconclusive."""
 
 STORM = 20
-"""Rounds of timers after which a fair run counts as an endless series of needless timeouts."""
+"""The rounds of timers after which a fair run counts as an endless series of spurious timeouts."""
 
 DISCARDS = 40
-"""Discarded steps after which a fair run gives up, as its retries keep failing."""
+"""The discarded steps after which a fair run gives up, because its retries keep failing."""
 
 MEMORY = 2_000
-"""Steps of a run that are looked through for a circle."""
+"""The number of recent steps that are searched for a cycle."""
 
 IN_FLIGHT = 50_000
-"""Messages that are looked at for that: where thousands are in flight, no state comes back soon."""
+"""The cycle search's budget in messages. With thousands in flight, no state recurs soon."""
 
 
 T = TypeVar("T")
 
 Slowly = Generator[None, None, T]
-"""Something that takes long, and pauses often, so that something else may be done in between."""
+"""A long computation that yields often, so that other work can run in between."""
 
 
 def at_once(slowly: Generator[object, None, T]) -> T:
-    """What it comes to, without a pause."""
+    """Run an incremental computation to its end and return its result."""
     while True:
         try:
             next(slowly)
@@ -71,12 +71,12 @@ def at_once(slowly: Generator[object, None, T]) -> T:
 def verdicts(
     history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
 ) -> Slowly[dict[str, Word]]:
-    """One word for each property, of the run that led here."""
+    """Compute the verdict of each property on the run so far."""
     state = history.state
     broken = {b.property for b in state.broken}
     settled = {*state.goals, *broken}
     unreached = [p for p in properties if p.kind == "eventually" and p.name not in settled]
-    if not state.step:  # nobody has asked for anything yet
+    if not state.step:  # there has been no input yet
         return {p.name: "violated" if p.name in broken else _first(p, state) for p in properties}
     future = (yield from look_ahead(state, properties)) if unreached else None
     circled = yield from goes_round(
@@ -106,8 +106,7 @@ def verdicts(
 def _reached_with_inputs(
     state: State, goals: tuple[Property, ...], requests: list[Ask]
 ) -> Slowly[set[str]]:
-    """The goals that a stalled fair run reaches once users make these requests, and give the
-    inputs that they owe."""
+    """Return the goals that a stalled fair run reaches after these requests and all owed inputs."""
     monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
     reached: set[str] = set()
     last = state.step + PATIENCE
@@ -129,11 +128,11 @@ def _first(p: Property, state: State) -> Word:
 
 
 class Blame(NamedTuple):
-    """Why a property broke.
+    """The cause of a property's violation.
 
-    bug      although nothing was missing for it to hold
-    left     what the run had done by then that the theory excludes where it promises the property
-    missing  assumptions that it needs, and that the model does not even make
+    bug      all its assumptions held
+    left     the run's earlier actions that violated its assumptions
+    missing  assumptions that it needs but the model does not make
     """
 
     bug: bool
@@ -142,15 +141,18 @@ class Blame(NamedTuple):
 
 
 def promised(model: Model, p: Property) -> bool:
-    """Does the theory promise the property, as long as the run keeps to the model?"""
+    """Check whether the model guarantees a property in runs that respect its assumptions."""
     return p.name not in model.gives_up and (
         p.kind == "eventually" or all(map(model.makes, p.needs))
     )
 
 
 def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
-    """Whoever tells of a broken property goes by this.  What a model says of its links counts for
-    safety, too, also if the property does not name it."""
+    """Classify a violation. Every report of a violation uses this function.
+
+    The model's assumptions about links count for safety too, even if the property does not name
+    them.
+    """
     model = state.world.rules.model
     needed = p.needs | {a for a in CARRIED.values() if model.makes(a)}
     steps = [o for o in state.outside if o.step <= broken.step and o.breach.assumption in needed]
@@ -160,18 +162,19 @@ def blame(state: State, p: Property, broken: BrokenProperty) -> Blame:
 
 
 def bugs(state: State, properties: tuple[Property, ...]) -> list[BrokenProperty]:
-    """What has broken although nothing was missing for it to hold."""
+    """Return the violations that occurred although all their assumptions held."""
     by_name = {p.name: p for p in properties}
     return [b for b in state.broken if blame(state, by_name[b.property], b).bug]
 
 
 class FairRun:
-    """Follows one run forward by the fair schedule: the oldest message first; timers one by one,
-    when nothing else can happen.  It ends when nothing can happen, when some rounds of timers leave
-    everything as it was but for the rank of ballots and the hour, or when it has had enough.
+    """Runs the fair schedule until the run ends, repeats itself, or `enough` holds.
 
-    period  None while it goes on; 0 if nothing could happen any more, else the number of different
-            states that the nodes were in, from round to round, while it repeated itself
+    The run repeats itself when some rounds of timers restore an earlier state, comparing ballots by
+    rank and ignoring the time.
+
+    period  None while running; 0 if nothing can happen; otherwise the number of distinct states of
+            the nodes in the cycle, sampled once per round
     storm   it gave up on a protocol that relies on `restart_timer`, which this schedule ignores:
             each election adds to the log, so the run would neither end nor repeat itself
     """
@@ -180,12 +183,12 @@ class FairRun:
         self.period: int | None = None
         self.storm = False
         self._enough = enough
-        self._progress = (0, 0)  # inputs so far, and the last round that brought the end nearer
+        self._progress = (0, 0)  # inputs so far, and the last round that made progress
         self._fair = FairSchedule(seed)
         self._rounds: list[Any] = []
-        self._seen: dict[Any, tuple[int, World]] = {}  # in what round
+        self._seen: dict[Any, tuple[int, World]] = {}  # each state's round and world
         self._fired: set[Fire | Tick | Elapse] = set()
-        self._discards: int | None = None  # before this run
+        self._discards: int | None = None  # the count before this run
 
     def next(self, state: State) -> SessionAction | None:
         if self._discards is None:
@@ -193,7 +196,7 @@ class FairRun:
         deed = self._fair.next(state)
         if deed is None:
             self.period = 0
-        elif is_choice(deed):  # the next time it may turn out otherwise, so nothing repeats itself
+        elif is_choice(deed):  # the next choice may differ, so this is not a cycle
             self._seen.clear()
         elif isinstance(deed, Fire | Tick | Elapse):
             failing = state.discards - self._discards >= DISCARDS
@@ -222,7 +225,7 @@ class FairRun:
 
 
 class Future(NamedTuple):
-    """What a fair run comes to: how it ends (see FairRun), and its last state."""
+    """The outcome of a fair continuation: its period (see FairRun) and its last state."""
 
     period: int | None
     state: State
@@ -232,7 +235,7 @@ class Future(NamedTuple):
         return self.state.goals
 
     def word(self, p: Property, circle: bool) -> Word:
-        """Of a goal that the run has not reached; `circle`: the run went round in one."""
+        """Return the verdict of an unreached goal, given whether the run so far has a cycle."""
         if p.name not in self.goals and self.period in (0, 1):
             return "blocked"
         if circle or (p.name not in self.goals and self.period is not None):
@@ -241,8 +244,11 @@ class Future(NamedTuple):
 
 
 def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]:
-    """A fair run from this state on, with faults and cuts as they are, nothing held.  It ends when
-    all goals are reached: a protocol whose logs grow for ever never comes back to a state."""
+    """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
+
+    Stop once all goals are reached, because a protocol whose logs keep growing never repeats a
+    state.
+    """
     goals = [p for p in properties if p.kind == "eventually"]
     names = {p.name for p in goals}
     monitor = Monitor(goals, state.world.rules.observed)
@@ -262,7 +268,7 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]
 
 
 def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Slowly[State]:
-    """Return the state after up to so many steps of a schedule."""
+    """Return the state after up to `steps` steps of a schedule."""
     for _ in range(steps):
         yield
         deed = schedule.next(state)
@@ -270,7 +276,7 @@ def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> S
             break
         try:
             state = advance(state, deed, monitor).state
-        except CannotStep:  # a fault of the protocol's code, which is told when it is met
+        except CannotStep:  # a bug in a handler; it is reported if the real run gets there
             break
     return state
 
@@ -278,9 +284,11 @@ def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> S
 def goes_round(
     history: History, goals: set[str], reachable: Iterable[str] = ()
 ) -> Slowly[set[str]]:
-    """Those of the goals that have not been reached since the run went round in a circle without
-    them: a state of some node came back, while only the schedule and the users chose.  A cycle
-    that changes no node, such as a heartbeat, does not count against `reachable` goals."""
+    """Return the goals that have not been reached since the run completed a cycle without them.
+
+    A cycle is a state that recurs while only the schedule and the users act. A cycle that changes
+    no node, such as a heartbeat, does not count against `reachable` goals.
+    """
     if not goals:
         return set()
     memory = min(MEMORY, IN_FLIGHT // (len(history.state.flights) + 1))
@@ -289,7 +297,7 @@ def goes_round(
     last = canonical(world)
     seen = {last: (first, world)}
     rounds = history.state.world.rules.model.timing == "rounds"
-    reached: dict[str, int] = {}  # last at this step
+    reached: dict[str, int] = {}  # the last step at which each goal held
     circled: set[str] = set()
     changed = first  # the last step that changed a node
     for step, state in _states(history, first + 1):
@@ -297,10 +305,10 @@ def goes_round(
         reached |= dict.fromkeys(state.goals, step)
         circled -= set(state.goals)
         changed, world = step if state.world.nodes != world.nodes else changed, state.world
-        if not _natural(history.deed(step)):  # somebody has broken the circle
+        if not _natural(history.deed(step)):  # a fault or a choice breaks the cycle
             seen.clear()
             circled.clear()
-        if rounds and not isinstance(history.deed(step), Tick):  # a round ends as one before
+        if rounds and not isinstance(history.deed(step), Tick):  # compare only the ends of rounds
             continue
         form = canonical(state.world)
         if form != last and form in seen and not overtaking(seen[form][1], state.world):
@@ -312,7 +320,7 @@ def goes_round(
 
 
 def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
-    """From this step on; those that are not at hand are made one from the other."""
+    """Yield each step and state from `first` on, replaying those that are not cached."""
     near = first
     while near <= history.step and history.at_hand(near) is None:
         near += 1
@@ -323,7 +331,7 @@ def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
 
 
 def _natural(deed: SessionAction) -> bool:
-    """What the schedule and the users do, and no adversary; nor what may turn out otherwise."""
+    """Check whether an action is a schedule's or a user's, and neither a fault nor a random choice."""
     if is_choice(deed):
         return False
     if isinstance(deed, MessageAction):

@@ -1,4 +1,4 @@
-"""Why nothing can happen in a run, and what the user can do about it."""
+"""Explains why nothing can happen in a run, and what the user can do about it."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ from playground.text.errors import BadInput
 from playground.values import naturally
 
 Remedy = Literal["run live 100", "release", "heal", "recover", "drop", "undo", "ask"]
-"""The command that helps."""
+"""A command that lets an idle run continue."""
 
 NAMED = 3
-"""Names in a list before the rest is counted."""
+"""The number of names to list before counting the rest."""
 
 
 class NothingToDo(BadInput):
-    """A step was asked of a run in which nothing can happen."""
+    """Raised when a step is requested but nothing can happen."""
 
     def __init__(self, why: str) -> None:
         super().__init__(f"nothing can happen now; {why}")
@@ -31,7 +31,7 @@ class NothingToDo(BadInput):
 def why_idle(
     state: State, properties: Iterable[Property], key: Callable[[Remedy], str] = str
 ) -> str:
-    """Say what the nodes are waiting for.  A screen passes `key` to name keys, not commands."""
+    """Describe what the nodes wait for. The screen passes `key` to name keys, not commands."""
     reasons = list(_obstacles(state, properties))[:2] or [_unobstructed(state)]
     return "; ".join(text.replace("`?`", f"`{key(remedy)}`") for text, remedy in reasons)
 
@@ -68,7 +68,7 @@ def _unobstructed(state: State) -> tuple[str, Remedy]:
 
 
 def _inputs(state: State) -> set[str]:
-    """Name the requests that the running nodes take, in the highest layer that takes any."""
+    """Return the inputs that running nodes accept, in the highest layer that accepts any."""
     names: set[str] = set()
     for pid in state.world.nodes.keys() - state.world.down:
         for _, part in stack(state.world.nodes[pid]):

@@ -1,1 +1,1 @@
-"""Searches that begin at the present moment of a session, and what they report."""
+"""Searches that start from the current state of a session, and their reports."""

@@ -1,4 +1,4 @@
-"""Searches of protocols on a cluster: how one is reached, and what its workers need."""
+"""Connects to a cluster for a search, and loads the protocol on its workers."""
 
 from __future__ import annotations
 
@@ -27,8 +27,9 @@ if TYPE_CHECKING:
 
 @contextmanager
 def reached(address: str, symmetry: str, fast: bool) -> Iterator[Cluster | None]:
-    """The cluster at `address`; None if that is "".  Raises BadInput if there is none, or if it
-    can't search in these ways."""
+    """Connect to the cluster at `address`, or yield None if that is "". Raises BadInput if it is
+    unreachable or does not support these options.
+    """
     if not address:
         yield None
         return
@@ -45,7 +46,7 @@ def search_on(
     cluster: Cluster, protocol: ProtocolFile, start: World, properties: Iterable[Property],
     faults: Faults, bounds: Bounds, **how: Any,
 ) -> Distributed:  # fmt: skip
-    """`distribute.search` of a protocol, which workers load by its name."""
+    """Run `distribute.search` on a protocol that the workers load by name."""
     from playground.search.cluster.distribute import search
 
     load_it = loader(protocol)
@@ -59,19 +60,20 @@ def loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
 
 
 def load(place: str, digest: bytes) -> dict[str, ModuleType]:
-    """The modules of a protocol from a file, under names from which nobody could import them;
-    others are found by their names.  Raises SearchError if it is not here, or another one is."""
+    """Load a protocol on a worker, and return those of its modules that can't be imported by name.
+    Raises SearchError if the protocol is missing or differs.
+    """
     try:
         protocol = catalog.load(place).whole()
     except BadInput as error:
         raise SearchError(f"a worker can't load the protocol: {error}") from error
     if _digest(protocol.module) != digest:
-        raise SearchError(f"a worker has another version of {place}")
+        raise SearchError(f"a worker has a different version of {place}")
     name = protocol.module.__name__
     names = (name, f"{name}_wrong", f"{name}_traitor") if place.lower().endswith(".py") else ()
     return {name: sys.modules[name] for name in names if name in sys.modules}
 
 
 def _digest(module: ModuleType) -> bytes:
-    """Of its text."""
+    """Return a hash of the module's source."""
     return blake2b(Path(str(module.__file__)).read_bytes(), digest_size=16).digest()

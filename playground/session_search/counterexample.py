@@ -1,4 +1,4 @@
-"""A run that a search has found, as part of a session: it can be undone, told and saved."""
+"""Replays a search's trace in a session, so that it can be undone, narrated and saved."""
 
 from __future__ import annotations
 
@@ -35,9 +35,10 @@ from playground.views.narration import narrate
 
 
 def follow(session: Session, actions: Iterable[Action]) -> range:
-    """Take these actions from the present moment on; where the session has been before, on a branch
-    of its own.  Returns the numbers of the steps, which are one for each event: a crash in the
-    middle of an event is part of it."""
+    """Execute these actions from the current state, forking a branch if necessary.
+
+    Return the numbers of the steps taken.
+    """
     first = session.state.step + 1
     for line in _lines(session, actions):
         session.say(line)
@@ -45,17 +46,17 @@ def follow(session: Session, actions: Iterable[Action]) -> range:
 
 
 def lines(session: Session, steps: range) -> list[str]:
-    """These steps in the notation."""
+    """Return these steps as lines of the notation."""
     return script(session)[steps.start - 1 : steps.stop - 1]
 
 
 def told(session: Session, steps: range) -> list[str]:
-    """One sentence for each of these steps."""
+    """Return one sentence of narration for each of these steps."""
     return [narrate(event) for event in session.past(steps)]
 
 
 def scenario(session: Session, steps: range, title: str, lesson: str) -> Scenario:
-    """The run as a lesson: each of these steps with its sentence, and what is true at the end."""
+    """Return the run as a scenario that narrates these steps and expects the final state."""
     whole = as_scenario(session, title, lesson)
     done = script(session)
     before = done[: steps.start - 1]
@@ -66,8 +67,9 @@ def scenario(session: Session, steps: range, title: str, lesson: str) -> Scenari
 
 
 def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
-    """Lines to be said one after the other.  A node that is to crash in the middle of its next
-    event is said to have done so when that has happened."""
+    """Yield the commands for these actions; each must be executed before the next is requested. A
+    crash in the middle of an event is written after that event.
+    """
     world = session.world
     cut: dict[Pid, int] = {}
     for action in actions:
@@ -81,7 +83,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
             if flight.held:
                 yield f"release {flight.name}"
         crashing = [pid for pid in cut if pid in fused and pid not in world.fuses]
-        # Only one node can cut a step short afterwards; the others of a tick are set up before it.
+        # Only one node can interrupt a step retroactively. In a tick, the others are armed first.
         crashing.sort(key=session.just_ran)
         for pid in crashing[:-1]:
             if session.just_ran(pid):
@@ -99,7 +101,7 @@ def _pause(session: Session) -> str:
 
 
 def spelled(session: Session, action: Action) -> str:
-    """What may happen next, in the notation."""
+    """Format an action that is enabled now as a line of the notation."""
     match action:
         case Deliver(e) | Drop(e) | Duplicate(e):
             return f"{type(action).__name__.lower()} {_flight(session, e).name}"
@@ -107,11 +109,11 @@ def spelled(session: Session, action: Action) -> str:
             return spell(session.state, action)
         case Corrupt() | Cut() | Heal() | Elapse() | SetClock():
             return spell(session.state, action)
-    raise BadInput(f"a session can't follow {text(action)}")
+    raise BadInput(f"a session can't replay {text(action)}")
 
 
 def _flight(session: Session, envelope: Envelope) -> InFlightMessage:
-    """The oldest copy of it; one that is held only if there is no other."""
+    """Return the oldest copy of a message in flight, preferring one that is not held."""
     copies = [flight for flight in session.state.in_flight() if flight.envelope == envelope]
     if not copies:
         raise BadInput(f"{envelope} is not in flight")

@@ -1,4 +1,4 @@
-"""A handler that raises, and the run that a search has found to it."""
+"""An exception in a handler, with the run that leads to it."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from playground.text.errors import BadInput
 
 
 class FailingRun(BadInput):
-    """A handler raised.  The session itself has not moved.
+    """Raised when a handler fails during a search. The session's position is unchanged.
 
-    trace      the run in the notation; its last line is what the handler raised on
-    sentences  one for each line of it but the last
-    lesson     the run up to there, as a scenario
+    trace      the run in the notation; the handler raised on its last line
+    sentences  the narration of each line but the last
+    lesson     the run up to the failure, as a scenario
     """
 
     def __init__(self, session: Session, raised: Raised, first: Iterable[Action] = ()) -> None:

@@ -1,4 +1,4 @@
-"""Searches from the present moment of a session: what can go wrong, what can still be reached."""
+"""Searches from a session's current state for violations, for paths to goals, and for valence."""
 
 from __future__ import annotations
 
@@ -40,23 +40,23 @@ from playground.text.errors import BadInput
 from playground.values import replace as replace_record
 
 VALENCE_BOUNDS = Bounds(states=200_000)
-"""About half a second for Paxos with two leaders."""
+"""The bounds of a valence search: about half a second for Paxos with two leaders."""
 
 LYING_BOUNDS = Bounds(states=10_000)
-"""Where a traitor may say anything, states are large, and most of such searches have no end."""
+"""Tighter bounds for runs with Byzantine nodes, whose states are large and rarely exhausted."""
 
 
 @dataclass(frozen=True)
 class SearchOutcome:
-    """What a search from a session came to.  The session itself has not moved.
+    """The result of a search from a session. The session's position is unchanged.
 
-    actions    the run that breaks a property
-    trace      the same in the notation
-    sentences  one for each line of it
-    outside    the assumptions that it leaves
-    blame      why the property broke
-    unforged   kinds of messages that no traitor, or forger, ever made up, where there may be any
-    forging    the search had traitors or forgeries
+    actions    the run that violates a property
+    trace      that run in the notation
+    sentences  the narration of each line
+    outside    the assumptions that the run violates
+    blame      the cause of the violation
+    unforged   the message kinds that were never forged, if forging was allowed
+    forging    whether the search allowed Byzantine nodes or forgeries
     """
 
     session: Session
@@ -71,40 +71,40 @@ class SearchOutcome:
 
     @property
     def given_up(self) -> tuple[Violation, ...]:
-        """The violations of properties that are not promised; the search went on without them."""
+        """The violations of properties that are not guaranteed. The search continued past them."""
         return self.result.not_promised
 
     @property
     def bug(self) -> bool:
-        """Did it break although nothing was missing for it to hold?"""
+        """Whether the property was violated although its assumptions held."""
         return self.blame.bug
 
     def never_taken(self) -> tuple[str, ...]:
-        """The reactions that had no effect in any world."""
+        """Return the handlers that had no effect in any state."""
         return never_taken(self.result.behaviour) if self.result.behaviour else ()
 
     def never_run(self) -> tuple[Line, ...]:
-        """The lines of the protocol that no reaction ran."""
+        """Return the lines of the protocol that no handler executed."""
         hurried = self.result.stopped in ("seconds", "interrupt")
         return never_run(self.result.behaviour, hurried) if self.result.behaviour else ()
 
     def scenario(self) -> Scenario:
-        """The run as a lesson.  Raises BadInput if there is none."""
+        """Return the counterexample as a scenario. Raises BadInput if there is none."""
         broken = self.result.violation
         if broken is None:
-            raise BadInput("the search has found no run to save")
+            raise BadInput("the search found no run to save")
         session = self.session
         here = session.state.step
         steps = follow(session, self.actions)
         name = session.protocol.name
-        title = f"How {broken.property.name} of {name} breaks"
+        title = f"How {broken.property.name} of {name} is violated"
         found = f"Found by a search: {broken.why()}."
         saved = scenario(session, steps, title, found)
         session.history.go(here)
         return saved
 
     def report(self) -> dict[str, Any]:
-        """By the contract of `playground search --json`."""
+        """Return the output of `playground search --json`."""
         result, broken = self.result, self.result.violation
         return {
             "verdict": result.outcome,
@@ -146,13 +146,15 @@ def hunt(
     quarry: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
-    """Search from the present moment for a run that breaks a safety property; and, if goals
-    are named, for a dead end, where one of them can't be reached any more, and for a livelock.
-    What the model does not promise is told when it breaks, and the search goes on, unless it is
-    named.
+    """Search from the current state for a safety violation and, for named goals, for a dead end or
+    a livelock.
 
-    Raises BadInput for what makes no sense: an unknown property, a bound below 0, a handler that is
-    not deterministic, a property that raises; FailingRun for a handler that does."""
+    A violation of a property that the model does not guarantee is reported, but ends the search
+    only if the property is named.
+
+    Raises BadInput for an unknown property, a negative bound, a nondeterministic handler or an
+    exception in a property, and FailingRun for an exception in a handler.
+    """
     properties = _properties(session, quarry)
     if quarry.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(quarry)
@@ -174,8 +176,9 @@ def way_to(
     quarry: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
-    """The shortest way from here to where a property is true; if there is none, and the search is
-    complete, it can't be reached any more (within the bounds)."""
+    """Search for the shortest path to a state in which `goal` holds. If a complete search finds
+    none, the goal is unreachable within the bounds.
+    """
     never = Property(
         name=f"never {goal.name}",
         kind="always",
@@ -189,9 +192,11 @@ def way_to(
 
 
 def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
-    """Which decisions can still come of the present moment; "unknown" if that takes too long to
-    find out.  Somebody may lose patience once: a retry can turn what is under way.  Each of the
-    `asks` may come, too, and whatever a traitor may say.  Raises BadInput."""
+    """Return the decisions that are still reachable. The result is incomplete if a bound is hit.
+
+    The search allows one timeout, because a retry can change the outcome, as well as each of `asks`
+    and any message from a Byzantine node. Raises BadInput.
+    """
     extra: list[Action] = [ask for ask in asks if ask.pid not in session.world.corrupt]
     known = not session.world.corrupt or offers(session)
     if session.world.corrupt and known:
@@ -222,9 +227,9 @@ def _driver(
     quarry: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> Iterator[Driver]:
-    for name in ("symmetry", "fast"):  # a walk visits worlds, and counts none twice
+    for name in ("symmetry", "fast"):  # both apply only to a set of visited states
         if quarry.walks and getattr(quarry, name):
-            raise BadInput(f"{name} does not go with random walks; leave it out")
+            raise BadInput(f"{name} can't be combined with random walks; leave it out")
 
     @cache
     def start(traitors: tuple[Corrupt, ...]) -> Start:
@@ -253,7 +258,7 @@ def _outcome(session: Session, found: Finding) -> SearchOutcome:
 
 
 def shorter(quarry: SearchOptions, spent: float) -> SearchOptions:
-    """The same search, in the time that is left."""
+    """Return the options with `spent` seconds deducted from the time limit."""
     seconds = quarry.bounds.seconds
     if seconds is None:
         return quarry
@@ -262,7 +267,7 @@ def shorter(quarry: SearchOptions, spent: float) -> SearchOptions:
 
 @contextmanager
 def in_a_sentence(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
-    """What goes wrong in a search, as whoever asked for it can read it."""
+    """Convert the errors of a search to BadInput or FailingRun."""
     try:
         yield
     except Raised as raised:
@@ -274,8 +279,9 @@ def in_a_sentence(session: Session, first: tuple[Action, ...]) -> Iterator[None]
 def _begun(
     session: Session, properties: Iterable[Property], first: Iterable[Action]
 ) -> tuple[World, tuple[NodeStep, ...]]:
-    """The present world when this has been done, observing what the properties see; and what came
-    of it."""
+    """Apply `first` to the current world, observing what the properties see. Return the new world
+    and its node steps.
+    """
     world = _observing(session.world, properties)
     node_steps: tuple[NodeStep, ...] = ()
     for action in first:
@@ -285,7 +291,7 @@ def _begun(
 
 
 def _observing(world: World, properties: Iterable[Property]) -> World:
-    """The world, observing all that these properties see: what is new to it from here on."""
+    """Add the observations that these properties need to a world. New ones start empty."""
     rules = world.rules
     new = dict.fromkeys(o for p in properties for o in p.sees if o not in rules.observed)
     if not new:
@@ -296,16 +302,16 @@ def _observing(world: World, properties: Iterable[Property]) -> World:
 
 def _refuse_for_goals(quarry: SearchOptions) -> None:
     if quarry.cluster:
-        raise BadInput("whether a goal can be reached is searched here; leave out the cluster")
-    for name in ("walks", "symmetry", "fast"):  # these look for one run, not for all that may come
+        raise BadInput("goals can't be searched on a cluster; leave out the cluster")
+    for name in ("walks", "symmetry", "fast"):  # these do not build the full state graph
         if getattr(quarry, name):
-            raise BadInput(f"{name} can't tell that a goal is out of reach; leave it out for goals")
+            raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
 def _followed(
     session: Session, result: Result, broken: Violation, actions: tuple[Action, ...]
 ) -> SearchOutcome:
-    """Find the run again in the session, and go back."""
+    """Replay a counterexample in the session to describe it, then return to the current step."""
     here = session.state.step
     steps = follow(session, actions)
     outside = tuple(session.outside())
@@ -326,7 +332,7 @@ def _followed(
 
 def _faults(session: Session, quarry: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
     corrupt = {traitor.pid for traitor in traitors}
-    # Among "at most n traitors" is the run with none, and nobody forges anything in that one.
+    # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
     loyal = quarry.corrupt and not (corrupt or session.world.corrupt)
     forgeries = 0 if loyal else quarry.forgeries
     recoveries, time = quarry.recoveries, session.world.time
@@ -338,7 +344,7 @@ def _faults(session: Session, quarry: SearchOptions, traitors: tuple[Corrupt, ..
         duplicates=quarry.duplicates or 0,
         crashes=quarry.crashes,
         recoveries=recoveries,
-        timers=quarry.timers if time is None else None,  # where there is time, that is the bound
+        timers=quarry.timers if time is None else None,  # with clocks, the horizon bounds timers
         extra=tuple(ask for ask in quarry.asks if ask.pid not in corrupt),
         forgeries=forgeries,
         forgeable=forgeable(session, traitors) if forgeries != 0 else (),

@@ -1,8 +1,8 @@
-"""What a liar may say where the protocol offers no list of forgeries.
+"""Derives forgeries for a protocol that does not list its own.
 
-Nobody can try all lies.  These come of runs without any: each message that is sent there, in every
-liar's name, and with one part changed: to another value that such parts had, to one that none had,
-or to something that a liar has signed.
+The space of all forgeries is too large, so they are derived from honest runs. Each message seen
+there is forged from every Byzantine node, unchanged and with one part replaced: by another observed
+value, by a new value, or by something that a Byzantine node has signed.
 """
 
 from __future__ import annotations
@@ -28,23 +28,23 @@ from playground.text.notation import fields_of, has_fields, types_in
 from playground.values import naturally, replace
 
 FEW = 4
-"""Of the values that a part was seen to have, so many are tried."""
+"""The number of observed values to try for each part of a message."""
 
 LONG = 100
-"""Steps of a run in which everybody is asked what one of them is asked otherwise."""
+"""The length of the random run in which every node receives the workload's inputs."""
 
 MOST = 60
-"""Contents of one kind of message."""
+"""The maximum number of forgeries per message kind."""
 
 DEEPEST = 4
-"""How deep in a message a part is changed."""
+"""The maximum depth at which a part of a message is changed."""
 
 STRANGE = "Z"
-"""A text that nobody says."""
+"""A string that honest nodes are not expected to send."""
 
 
 def forged(session: Session, liars: Collection[Pid]) -> Iterator[Envelope]:
-    """The lies of these nodes; if there are none, those of a stranger in the name of any node."""
+    """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
     nodes, seen = session.world.nodes, list(_said(session))
     lies = Lies([e.message for e in seen], nodes, sorted(liars), _words(session))
     keyed = dict.fromkeys(e for e in seen if one_of_many(nodes[e.dst], e.path))
@@ -65,8 +65,9 @@ def forged(session: Session, liars: Collection[Pid]) -> Iterator[Envelope]:
 def _in_instances(
     seen: Collection[Envelope], liars: Collection[Pid], lies: Lies
 ) -> Iterator[Envelope]:
-    """Where nodes have many layers of one name, each of them gets variants of what the liar sends
-    to it; if that is nothing of this kind, variants of what others send."""
+    """Yield forgeries for keyed layers, such as slots. Each instance gets variants of what the
+    Byzantine node sends to it or, if that has no such kind, of what others send.
+    """
     usual = {(e.src, e.dst, e.path, type(e.message)) for e in seen}
     for e in (e for e in seen if e.dst not in liars):
         for src in naturally(liars or [e.src]):
@@ -75,7 +76,7 @@ def _in_instances(
 
 
 def _words(session: Session) -> list[tuple[Any, ...]]:
-    """The choices that the protocol has, such as ("ATTACK", "RETREAT")."""
+    """Return the protocol's Literal types, such as ("ATTACK", "RETREAT")."""
     kinds = types_in(*session.protocol.classes.values())
     return [get_args(kind) for kind in kinds if get_origin(kind) is Literal]
 
@@ -85,8 +86,7 @@ def _taken(node: Role) -> list[type[Message]]:
 
 
 def _said(session: Session) -> Iterator[Envelope]:
-    """What honest nodes send: in a run without failures, and in one where they disturb each
-    other."""
+    """Yield the messages of honest nodes, in a failure-free run and in a run with contention."""
     for crowd in ((), tuple(session.world.nodes)):
         run = Session(session.protocol, session.setup, session.world.rules.model)
         for line in workload(run):
@@ -99,14 +99,14 @@ def _said(session: Session) -> Iterator[Envelope]:
 
 
 def _try(run: Session, *commands: Command) -> None:
-    """Carry out what is possible of it."""
+    """Execute commands, skipping those that are refused."""
     for command in commands:
         with suppress(BadInput):
             run.do(command)
 
 
 class ValuePart(NamedTuple):
-    """Of a value: its type, what it is, and the whole with another one in its place."""
+    """A part of a value: its type, its value, and a function that replaces it in the whole."""
 
     kind: Any
     value: Any
@@ -114,8 +114,10 @@ class ValuePart(NamedTuple):
 
 
 class UntypedField(NamedTuple):
-    """Stands for the type of a field that may hold anything.  What such a field of one record holds
-    makes no sense in that of another one: a payload is a command here, and a list of votes there.
+    """Stands in for the type of a field annotated as Any.
+
+    Such values are tracked per field, because a payload may be a command in one record and a list
+    of votes in another.
     """
 
     record: type[Any]
@@ -123,7 +125,7 @@ class UntypedField(NamedTuple):
 
 
 class Lies:
-    """Values of each type: those that were seen, and others."""
+    """Generates candidate values for each type: observed ones first, then new ones."""
 
     def __init__(
         self,
@@ -141,19 +143,21 @@ class Lies:
         return self.values(kind, DEEPEST)
 
     def variants(self, message: Message) -> list[Message]:
-        """Itself, and with one part changed."""
+        """Return the message itself and versions of it with one part changed."""
         changed = self._changed(type(message), [message], DEEPEST)
         return list(islice(dict.fromkeys([message, *changed]), MOST))
 
     def values(self, kind: Any, depth: int) -> list[Any]:
-        """Some that may stand where this type does, those that were seen first."""
+        """Return candidate values of a type, observed ones first."""
         seen = list(islice(self._known(kind), FEW))
         others = self._others(kind, depth) if depth else ()
         found = dict.fromkeys([*seen, *others, *self._changed(kind, seen, depth)])
         return list(islice(found, MOST))
 
     def _known(self, kind: Any) -> Iterable[Any]:
-        """If no field in this place was seen, whatever was seen in others."""
+        """Return the observed values of a type. An untyped field without any uses those of all
+        others.
+        """
         return (
             self._seen.get(kind) or (isinstance(kind, UntypedField) and self._seen.get(Any)) or ()
         )
@@ -168,7 +172,7 @@ class Lies:
                 self._note(part.kind, part.value)
 
     def _changed(self, kind: Any, seen: Iterable[Any], depth: int) -> Iterator[Any]:
-        """With one part changed: each part once, then each once more, and so on."""
+        """Yield values with one part changed, taking the parts in round-robin order."""
         changed = [
             [part.put(value) for value in self.values(part.kind, depth - 1)]
             for whole in (seen if depth else ())
@@ -178,7 +182,7 @@ class Lies:
             yield from (values[i] for values in changed if i < len(values))
 
     def _others(self, kind: Any, depth: int) -> Iterable[Any]:
-        """Values that may never have been seen."""
+        """Return values of a type that need not have been observed."""
         origin, args = get_origin(kind), get_args(kind)
         if origin is Annotated:
             return self._pids if "pid" in args[1:] else self.values(args[0], depth)
@@ -205,14 +209,14 @@ class Lies:
         return simple.get(origin or kind, ())
 
     def _made(self, kind: type[Any], depth: int) -> Iterator[Any]:
-        """One that nobody has said, of values that were seen."""
+        """Build a record of a kind that was never observed, from candidate field values."""
         fields = {name: self.values(part, depth - 1) for name, part in _places(kind).items()}
         if all(fields.values()):
             yield kind(**{name: values[0] for name, values in fields.items()})
 
 
 def parts(kind: Any, value: Any) -> list[ValuePart]:
-    """What a value of this type consists of."""
+    """Return the direct parts of a value of this type."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
         return parts(args[0], value)
@@ -242,7 +246,7 @@ def parts(kind: Any, value: Any) -> list[ValuePart]:
 
 
 def _places(record: type[Any]) -> dict[str, Any]:
-    """The types of its fields."""
+    """Return the types of a record's fields."""
     kinds = fields_of(record).items()
     return {name: UntypedField(record, name) if kind is Any else kind for name, kind in kinds}
 
@@ -265,7 +269,7 @@ def _in_record(value: Any, name: str, new: Any) -> Any:
 
 
 def fits(value: Any, kind: Any) -> bool:
-    """Is it of this type, as far as that can be seen from outside?"""
+    """Check shallowly whether a value has this type."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
         return fits(value, args[0])

@@ -1,8 +1,7 @@
-"""Searches in a process of their own, so that whoever asks for one is free for other things.
+"""Runs searches in a child process, so that the screen stays responsive.
 
-The parent writes requests to the child's standard input and reads what it tells from its standard
-output, each a pickle after its length.  The child ends with its input, so it never outlives the
-parent.
+The parent writes requests to the child's stdin and reads updates from its stdout, each as a
+length-prefixed pickle. The child exits when its input closes, so it never outlives the parent.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ from playground.text.errors import BadInput
 LENGTH = struct.Struct(">I")
 
 PACE = 0.2
-"""Seconds between two words about the progress."""
+"""The minimum time between two progress updates, in seconds."""
 
 COMMAND = (
     "import sys; sys.path[:] = sys.argv[1:]; import playground.session_search.job as j; j.serve()"
@@ -42,17 +41,19 @@ COMMAND = (
 
 
 class SearchTask(NamedTuple):
-    """line: what to search for, as `aims` reads it; "" for the valence."""
+    """A request to the child. `line` is read by `search_request.read`; "" asks for the valence."""
 
     moment: SessionSnapshot
     line: str = ""
 
 
 class SearchUpdate(NamedTuple):
-    """progress  there is more to come
-    answer    of a search
-    valence   in words
-    wrong     a sentence: it makes no sense, or it has failed
+    """A message from the child. `what` depends on `kind`:
+
+    progress  a Progress; more updates follow
+    answer    the SearchReport
+    valence   the valence as text
+    wrong     an error message: the request is invalid, or the search failed
     """
 
     kind: Literal["progress", "answer", "valence", "wrong"]
@@ -60,7 +61,7 @@ class SearchUpdate(NamedTuple):
 
 
 def argv() -> list[str]:
-    """The command that starts a child, which finds the same modules."""
+    """Return the command that starts a child with the same module path."""
     return [sys.executable, "-c", COMMAND, *sys.path]
 
 
@@ -70,7 +71,7 @@ def framed(message: Any) -> bytes:
 
 
 class Searcher:
-    """Answers requests, each from a session that begins at its moment."""
+    """Answers requests, each in a session restored from its snapshot."""
 
     def __init__(self) -> None:
         self._protocols: dict[str, ProtocolFile] = {}
@@ -88,8 +89,8 @@ class Searcher:
             return SearchUpdate("answer", troubled(trouble))
         except BadInput as error:
             return SearchUpdate("wrong", error.sentence)
-        except Exception as error:  # noqa: BLE001 - the screen tells of it in one sentence
-            return SearchUpdate("wrong", f"the search has failed: {type(error).__name__}: {error}")
+        except Exception as error:  # noqa: BLE001 - the screen reports it in one sentence
+            return SearchUpdate("wrong", f"the search failed: {type(error).__name__}: {error}")
         return SearchUpdate("answer", told)
 
     def _begin(self, moment: SessionSnapshot) -> tuple[Session, tuple[Ask, ...]]:
@@ -100,12 +101,12 @@ class Searcher:
 
 
 def serve() -> None:
-    """What the child does, until its input ends."""
+    """Answer requests in the child process until its input closes."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     with suppress(OSError, AttributeError):
-        os.nice(5)  # the screen goes first
+        os.nice(5)  # give the screen priority
     requests, out = sys.stdin.buffer, os.fdopen(os.dup(1), "wb")
-    os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # what a protocol prints does not get in the way
+    os.dup2(os.open(os.devnull, os.O_WRONLY), 1)  # discard what a protocol prints
     waiting: SimpleQueue[SearchTask] = SimpleQueue()
     threading.Thread(target=_listen, args=(requests, waiting), daemon=True).start()
     searcher = Searcher()
@@ -124,7 +125,7 @@ def _listen(requests: BinaryIO, waiting: SimpleQueue[SearchTask]) -> None:
 
 
 class _Teller:
-    """Tells of the progress, but not too often."""
+    """Sends progress updates, at most one every PACE seconds."""
 
     def __init__(self, out: BinaryIO) -> None:
         self._out = out
@@ -141,5 +142,5 @@ def _say(out: BinaryIO, told: SearchUpdate) -> None:
     try:
         out.write(framed(told))
         out.flush()
-    except OSError:  # nobody listens any more
+    except OSError:  # the parent has exited
         os._exit(0)

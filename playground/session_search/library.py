@@ -1,4 +1,4 @@
-"""The search as a library, for the tests of somebody's protocol."""
+"""The search as a library function, for the tests of a user's protocol."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def search(
     cluster: str = "",
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
-    """Try everything that may happen, from a world or from the set-up of a protocol:
+    """Explore all runs within the bounds, from a world or from a protocol's set-up:
 
         from playground.search import Faults, search
         from protocols.consensus import paxos
@@ -53,23 +53,22 @@ def search(
             search(paxos, faults=Faults(crashes=1, timers=1), setup={"acceptors": 2}).check()
 
     start       a protocol's module, or a world that observes what the properties see
-    properties  all of the module's if there are none given.  Goals that are singled out are
-                searched for dead ends and livelocks, as with `--property`
-    faults      by default one timer may fire, and nothing else goes wrong; crashes also happen in
-                the middle of a step, unless `crash_points` is set
-    setup       arguments of the module's setup(), and `bug`; for layers the module that they come
-                from, or its name
-    asks        what may be asked, once each and at any time; else the module's workload
-    exact       leave out no step, also none that no safety property can miss
-    copies      links duplicate: whatever was sent may arrive any number of times
+    properties  by default all of the module's.  Goals that are selected explicitly are searched
+                for dead ends and livelocks, as with `--property`
+    faults      by default one timeout and no other fault; crashes also happen in the middle of a
+                step, unless `crash_points` is set
+    setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
+                them, or its name
+    asks        inputs that may each occur once, at any time; by default the module's workload
+    exact       turn off reductions: explore even steps that can't affect a safety property
+    copies      links duplicate: any sent message may arrive any number of times
     symmetry    a role whose nodes are interchangeable (not for walks)
-    fast        on arrays, if the model fits; it needs numpy (the extra `fast`)
-    walks       so many random walks instead of everything
-    cluster     the address of a Dask scheduler, whose workers search; they must be able to import
-                the protocol, and the properties must stand at the top of a module.  It needs the
-                extra `cluster`
+    fast        use the array engine if it supports the model; needs numpy (the extra `fast`)
+    walks       take this many random walks instead of searching exhaustively
+    cluster     the address of a Dask scheduler.  Its workers must be able to import the protocol,
+                and the properties must be defined at module level.  Needs the extra `cluster`
 
-    Raises SearchError for what makes no sense, and Raised if a handler does: it holds the run.
+    Raises SearchError for invalid arguments, and Raised, with the run, if a handler raises.
     """
     faults = Faults(timers=1) if faults is None else faults
     named, liveness = properties is not None, False

@@ -1,4 +1,4 @@
-"""Keeps a run that a search has found: as a scenario, or as a pytest test."""
+"""Saves a counterexample as a scenario or as a pytest test."""
 
 from __future__ import annotations
 
@@ -22,24 +22,27 @@ RUN = {run}
 
 def test_{name}_survives_this_run() -> None:
     run = replay(load({protocol!r}, __file__), RUN, {setup!r})
-    assert run.refused or {claim}  # a run that is refused is no longer possible
+    assert run.refused or {claim}  # refused: the run is no longer possible
 '''
 
 NO_BUG = "{name!r} not in run.bugs"
-"""What is mended may say more, which then comes too late: so it may break outside the model."""
+"""The assertion for a bug. A fixed protocol may send more messages, which arrive too late in this
+run, so a violation outside the model is allowed.
+"""
 
 HOLDS = 'run.verdicts[{name!r}] != "violated"'
 
 _HOPEFUL = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
-"""The run is one after which a goal is out of reach."""
+"""The assertion for a run after which a goal is unreachable."""
 
 
 def as_test(found: SearchOutcome, path: Path) -> str:
-    """The source of a test that fails as long as this run breaks the property.  Raises BadInput if
-    there is no run, or if it is of a model that the scenario has changed."""
+    """Return the source of a test that fails while this run violates the property. Raises BadInput
+    if there is no run, or if its scenario overrides the model.
+    """
     broken = found.result.violation
     if broken is None:
-        raise BadInput("the search has found no run to save")
+        raise BadInput("the search found no run to save")
     name = broken.property.name
     claim = NO_BUG if found.bug else HOLDS
     if broken.property.kind == "eventually":
@@ -73,7 +76,7 @@ def regression_test(
 
 
 def is_saved_run(source: str) -> bool:
-    """Recognize what `keep` or `keep_trouble` wrote, unless it has become something more."""
+    """Check whether a file is a saved counterexample that the user has not extended."""
     if source.startswith(_TEST.partition("{")[0]):
         return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
     head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
@@ -81,8 +84,9 @@ def is_saved_run(source: str) -> bool:
 
 
 def keep(found: SearchOutcome, path: Path) -> None:
-    """Saves the run: as a test if the file is to be Python, else as a scenario.  Raises
-    BadInput."""
+    """Save the counterexample: as a test if `path` is a .py file, or else as a scenario. Raises
+    BadInput.
+    """
     if path.suffix.lower() == ".py":
         write_text(as_test(found, path), path)
     else:
@@ -90,7 +94,7 @@ def keep(found: SearchOutcome, path: Path) -> None:
 
 
 def keep_trouble(trouble: FailingRun, path: Path) -> None:
-    """Saves the run up to where a handler raises, as a scenario.  Raises BadInput."""
+    """Save the run up to a handler's exception as a scenario. Raises BadInput."""
     if path.suffix.lower() == ".py":
-        raise BadInput("a handler that raises is no test; save the way there as a .toml file")
+        raise BadInput("a run that ends in an exception can't be saved as a test; use a .toml file")
     write(trouble.lesson, path)

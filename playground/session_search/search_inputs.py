@@ -1,4 +1,4 @@
-"""What may be asked of nodes while a search goes on."""
+"""The inputs that a search may submit to nodes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from playground.text.grammar import parse
 
 
 def asks(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
-    """These asks, lines of the notation without their verb; else the protocol's workload."""
+    """Parse inputs such as "p1 Propose value=A". Without any, return the protocol's workload."""
     found = []
     for line in [f"ask {line}" for line in given] or workload(session):
         command = parse(line)
@@ -23,7 +23,7 @@ def asks(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
 
 
 def asks_left(playback: Playback) -> tuple[Ask, ...]:
-    """What the rest of a script asks."""
+    """Return the inputs in the remaining steps of a script."""
     script = [parse(line) for step in playback.scenario.step[playback.done :] for line in step.do]
     wanted = [command for command in script if isinstance(command, c.AskCommand)]
     return tuple(playback.session.resolver.ask(command) for command in wanted)

@@ -1,4 +1,4 @@
-"""What a search from a session is after, and how far it goes."""
+"""The options of a search from a session."""
 
 from __future__ import annotations
 
@@ -14,26 +14,26 @@ from playground.search.result import Bounds
 
 @dataclass(frozen=True)
 class SearchOptions:
-    """What to search for, and how far.
+    """The properties, faults and bounds of a search.
 
-    properties   names or ids; all safety properties and goals of the protocol if there are none
-    first        what is done before anything else may happen
-    asks         what may be asked once each, at any time
-    drops        how many losses are steps of their own (else what is lost never arrives)
-    duplicates   how many copies the links make; None: any number
-    crashes      how many nodes may crash, or how many of each role
-    recoveries   None: as many as crashes, if the model allows recovery
-    timers       how many times any timer fires; None: any number of times
-    forgeries    how many messages are forged; None: any number
-    exact        leave out no step, also none that no safety property can miss
-    corrupt      at most how many nodes are traitors, in all or of each role; or their names
-    horizon      in timed worlds, how much time may pass; None: any amount
-    grain        in timed worlds, a span that may pass at any time, also if nothing is due then
-    drifts       in timed worlds, how often a clock may go at another rate
-    symmetry     a role whose nodes are interchangeable: worlds that differ by their names are one
-    fast         on arrays, if the model fits; it needs numpy
-    walks        so many random walks instead of a search of everything
-    cluster      the address of a Dask scheduler, whose workers search; "": this process
+    properties  names or ids; by default all of the protocol's safety properties and goals
+    first       actions to apply before the search starts
+    asks        inputs that may each occur once, at any time
+    drops       the number of explicit losses (otherwise a lost message just never arrives)
+    duplicates  the number of duplicated messages; None: unlimited
+    crashes     the number of crashes, in total or per role
+    recoveries  None: as many as crashes, if the model allows recovery
+    timers      the number of timeouts; None: unlimited
+    forgeries   the number of forged messages; None: unlimited
+    exact       turn off reductions: explore even steps that can't affect a safety property
+    corrupt     the maximum number of Byzantine nodes, in total or per role; or their names
+    horizon     with clocks, the maximum elapsed time; None: unlimited
+    grain       with clocks, a duration by which time may advance even if nothing is due
+    drifts      with clocks, the number of changes of a clock's rate
+    symmetry    a role whose nodes are interchangeable: states equal up to renaming are merged
+    fast        use the array engine if it supports the model; needs numpy
+    walks       take this many random walks instead of searching exhaustively
+    cluster     the address of a Dask scheduler; "": search in this process
     """
 
     properties: Sequence[str] = ()

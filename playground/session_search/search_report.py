@@ -1,4 +1,4 @@
-"""What a search has come to, in words; and the way that it found, to be walked."""
+"""Describes a search's result for the screen, and replays the path that it found."""
 
 from __future__ import annotations
 
@@ -26,24 +26,26 @@ from playground.text.styled_text import short
 
 MINIMAL = {
     "shortest": "A shortest run",
-    "1-minimal": "A run that needs each of its steps",
+    "1-minimal": "A minimal run (no step can be removed)",
     "circle": "A run that ends in a cycle",
-    "long": "A run that may be longer than it need be",
+    "long": "A run that may not be the shortest",
 }
 
 
 NAMED = 16
-"""Columns by which a value is known in the bar."""
+"""The width of a value's name in the status bar, in columns."""
 
 
 @dataclass(frozen=True)
 class SearchReport:
-    """name      of a bookmark for the way that was found; "" if none was
-    head      one sentence
-    grounds   more of them: why, whose fault, how far it looked
-    lines     the way, in the notation
-    told      one sentence for each of them
-    bug       whether a property broke although nothing was missing for it to hold
+    """The result of a search, as text.
+
+    name     the bookmark name for the path that was found; "" if none was
+    head     a one-sentence summary
+    grounds  further sentences: the cause, the effort and the bounds
+    lines    the path in the notation
+    sentences  the narration of each line
+    bug      whether a property was violated although its assumptions held
     """
 
     name: str
@@ -71,23 +73,23 @@ def answer(session: Session, aim: SearchRequest, found: SearchOutcome) -> Search
 
 
 def _led(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
-    """Did the way have to go by something, or, in rounds, to begin with what is asked?"""
+    """Check whether the path was constrained by a waypoint or, in rounds, by early inputs."""
     in_rounds = session.world.rules.model.timing == "rounds"
     asked = any(isinstance(action, Ask) for action in found.actions)
     return piece.via is not None or (in_rounds and asked)
 
 
 def troubled(trouble: FailingRun) -> SearchReport:
-    """A handler raised, on the last line of the run to it."""
+    """Report an exception in a handler, with the run that leads to it."""
     *lines, last = trouble.trace
-    grounds = (f"It comes of {last}, which can't be carried out.", "A shortest run to it.")
+    grounds = (f"The exception is raised by {last}.", "A shortest run that leads to it.")
     return SearchReport(
         "raises", f"{trouble.sentence}.", grounds, tuple(lines), trouble.sentences, True
     )
 
 
 def valence(found: Valence) -> str:
-    """ "bivalent A|B", "A-valent", "no decision"; or, unknown within the bound, "valence ?" """
+    """Format a valence: "bivalent A|B", "A-valent", "no decision", or "valence ?" if unknown."""
     values = [short(value) for value in found.values]
     if len(values) > 1:
         return f"bivalent {'|'.join(values)}"
@@ -97,9 +99,9 @@ def valence(found: Valence) -> str:
 
 
 def underway(p: Progress) -> str:
-    """Where a search is."""
+    """Format the progress of a search."""
     rate = f"{p.rate / 1000:,.0f}k" if p.rate >= 10_000 else f"{p.rate:,.0f}"
-    return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} to be tried"
+    return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} queued"
 
 
 def _name(aim: SearchRequest) -> str:
@@ -113,28 +115,28 @@ def _steps(number: int) -> str:
 def _breaks(broken: Violation, steps: int) -> str:
     name, why = broken.property.name, broken.why()
     if broken.property.kind == "eventually" and broken.verdict != LOST:
-        return f"{name} may never be reached, after {_steps(steps)}: {why}."
-    return f"{name} breaks, after {_steps(steps)}: {why}."
+        return f"{name} may never be reached after {_steps(steps)}: {why}."
+    return f"{name} is violated after {_steps(steps)}: {why}."
 
 
 def _reached(wanted: Property, steps: int) -> str:
     about = " ".join(wanted.doc.split("\n\n")[0].split()).removesuffix(".")
     if not steps:
-        return f"It is so already: {wanted.name}."
-    return f"It is {_steps(steps)} from here: {about}."
+        return f"This already holds: {wanted.name}."
+    return f"Reachable in {_steps(steps)}: {about}."
 
 
 def _blame(found: SearchOutcome) -> list[str]:
     if found.bug:
-        return ["BUG: the run is inside the model of this property."]
+        return ["BUG: the property's assumptions hold in this run."]
     if found.blame.left:
         return _left(found)
-    return ["Not a bug: this model does not promise it."]
+    return ["Not a bug: this model does not guarantee the property."]
 
 
 def _left(found: SearchOutcome) -> list[str]:
     left = found.blame.left
-    return [f"The run leaves the model: {', '.join(left)}."] if left else []
+    return [f"The run is outside the model: {', '.join(left)}."] if left else []
 
 
 def _nothing(session: Session, aim: SearchRequest, found: SearchOutcome) -> SearchReport:
@@ -142,22 +144,24 @@ def _nothing(session: Session, aim: SearchRequest, found: SearchOutcome) -> Sear
     bounds = _scope(session, aim)
     what = goal(session, aim).name if aim.verb != "search" else ""
     if result.complete and aim.verb == "search":
-        head = "Nothing breaks within these bounds: everything was tried."
+        head = "No violation within these bounds: all runs were explored."
     elif result.complete:
-        head = f"It can't be reached from here, within these bounds: {what}."
+        head = f"Unreachable from here within these bounds: {what}."
     elif aim.verb == "search":
-        head = f"Nothing broke in what was seen: {_stopped(result)}."
+        head = f"No violation in the explored states: {_stopped(result)}."
     else:
-        head = f"No way was found to {what}: {_stopped(result)}."
-    proof = ["This is complete: a proof within the bounds."] if result.complete else []
+        head = f"No path to {what} was found: {_stopped(result)}."
+    proof = (
+        ["The search is complete, so this is a proof within the bounds."] if result.complete else []
+    )
     grounds = [*proof, f"{_effort(result)}.", f"Bounds: {bounds}."]
     if result.untried:
         grounds += [*result.caveats(), "Fuzzing tries longer runs with every fault of the model."]
     if found.unforged:
         grounds.append(f"Never forged: {', '.join(found.unforged)}.")
-    grounds += [f"Not promised, and broken: {b.property.name}." for b in found.given_up]
+    grounds += [f"Violated, but not guaranteed: {b.property.name}." for b in found.given_up]
     if result.never_reached:
-        grounds.append(f"Never reached on the way: {', '.join(result.never_reached)}.")
+        grounds.append(f"Never reached: {', '.join(result.never_reached)}.")
     return SearchReport("", head, tuple(grounds))
 
 
@@ -170,13 +174,13 @@ def _effort(result: Result) -> str:
 
 def _stopped(result: Result) -> str:
     why: dict[Bound | None, str] = {
-        "seconds": "the time was over",
-        "interrupt": "it was stopped",
-        "memory": "the memory was full",
-        None: "it was stopped",
+        "seconds": "the time limit was reached",
+        "interrupt": "the search was stopped",
+        "memory": "the memory limit was reached",
+        None: "the search was stopped",
     }
-    bound = why.get(result.stopped) or f"the bound of {result.stopped} stopped it"
-    return f"{bound}, with {result.frontier:,} states to be tried"
+    bound = why.get(result.stopped) or f"the {result.stopped} bound was reached"
+    return f"{bound}, with {result.frontier:,} states unexplored"
 
 
 def _scope(session: Session, aim: SearchRequest) -> str:
@@ -188,9 +192,9 @@ def _scope(session: Session, aim: SearchRequest) -> str:
 
 @dataclass(frozen=True)
 class Trail:
-    """A way that a search found, on the session: it can be walked step by step.
+    """A path that a search found, replayed in the session so that the user can step through it.
 
-    branch  whose steps from `first` on, as far as `told` goes, they are
+    Its steps are those of `branch` after step `first`.
     """
 
     answer: SearchReport
@@ -202,15 +206,17 @@ class Trail:
         return self.first + len(self.answer.told)
 
     def at(self, session: Session) -> int | None:
-        """How many of its steps are done here; None if the session is elsewhere."""
+        """Return how many steps of the path are done, or None if the session is off the path."""
         history = session.history
         here = history.branch is self.branch and self.first <= history.step <= self.last
         return history.step - self.first if here else None
 
 
 def walk(session: Session, found: SearchReport, branch: Branch, step: int) -> Trail:
-    """Go to the moment where the search began, take the way that it found, and give its end a name.
-    Raises BadInput if a step of it can't be taken here; what came before it stays done."""
+    """Go to the step where the search began, replay its path, and bookmark the end.
+
+    Raises BadInput if a step can't be replayed; the earlier steps stay executed.
+    """
     history = session.history
     if (history.branch, history.step) != (branch, step):
         session.say(f"goto b{branch.number}.{step}")
@@ -218,13 +224,13 @@ def walk(session: Session, found: SearchReport, branch: Branch, step: int) -> Tr
         for line in found.lines:
             session.say(line)
     except BadInput as error:
-        raise BadInput(f"the way that was found can't be walked: {error.sentence}") from error
+        raise BadInput(f"the path that was found can't be replayed: {error.sentence}") from error
     session.say(f"bookmark {_free(session, found.name)}")
     return Trail(found, history.branch, step)
 
 
 def _free(session: Session, name: str) -> str:
-    """The name of a bookmark that is not taken yet."""
+    """Return an unused bookmark name based on `name`."""
     taken = session.history.bookmarks
     names = (f"{name}-{n}" if n > 1 else name for n in range(1, len(taken) + 2))
     return next(each for each in names if each not in taken)

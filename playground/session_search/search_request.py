@@ -1,10 +1,10 @@
-"""What a user can have searched from the present moment, as a line that can be typed:
+"""The search commands of the screen, which start from the current state:
 
-    search                      a run that breaks any property
-    search agreement            this property; of a goal, a run into a dead end or a livelock
-    reach chosen                the shortest way to a goal, if there is one left
-    way p1.phase == done        the shortest way to a condition
-    show duel                   a short way to what the protocol finds worth seeing
+    search                      a run that violates any property
+    search agreement            a violation of this property; for a goal, a dead end or a livelock
+    reach chosen                the shortest path to a goal, if it is still reachable
+    way p1.phase == done        the shortest path to a condition
+    show duel                   a short path to one of the protocol's notable situations
     fuzz                        a safety or liveness bug, in random runs with every allowed fault
 
 Each may end with bounds: crashes=1 timers=any time=60.
@@ -36,31 +36,31 @@ Verb = Literal["search", "reach", "way", "show", "fuzz"]
 VERBS: tuple[Verb, ...] = get_args(Verb)
 
 Limits = Map[str, int | None]
-"""Bounds by their names; None: any number."""
+"""Bounds by name. None means unlimited."""
 
 BOUNDS = {
-    "crashes": "also in the middle of a step",
-    "recoveries": "of nodes that are down",
-    "timers": "how often any fires",
-    "drops": "losses as steps of their own",
-    "copies": "that the links make",
-    "traitors": "nodes that say what is forged",
-    "forgeries": "what traitors or strangers say",
-    "drifts": "of clocks, within the model",
-    "horizon": "time that passes, at most",
-    "depth": "steps of a run, at most",
-    "states": "at most",
-    "time": "seconds, at most",
-    "seed": "the same one gives the same runs",
+    "crashes": "including mid-step crashes",
+    "recoveries": "restarts of crashed nodes",
+    "timers": "timeouts per run",
+    "drops": "explicit message losses",
+    "copies": "duplicated messages",
+    "traitors": "Byzantine nodes",
+    "forgeries": "forged messages",
+    "drifts": "changes of a clock's rate",
+    "horizon": "maximum time per run",
+    "depth": "maximum steps per run",
+    "states": "maximum states to explore",
+    "time": "time limit in seconds",
+    "seed": "seed of the random runs",
 }
 BUDGETS = tuple(BOUNDS)[:9]
-"""These are of a run; the others of the search."""
+"""The bounds that limit each run. The others limit the search."""
 
 COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts", "seed")
-"""These can't be any number."""
+"""The bounds that can't be "any"."""
 
 SOON = 100_000
-"""States in which is looked for what a showpiece goes by."""
+"""The state bound of the search for a showpiece's waypoint."""
 
 SECONDS = 20
 MEMORY = 500_000_000
@@ -70,7 +70,7 @@ _GIVEN = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
 
 @dataclass(frozen=True)
 class SearchRequest:
-    """What to search for, and the bounds that differ from the usual ones."""
+    """A search command, with the bounds that differ from the defaults."""
 
     verb: Verb
     what: str = ""
@@ -83,7 +83,7 @@ class SearchRequest:
 
 
 def read(session: Session, line: str) -> SearchRequest:
-    """Raises BadInput for what makes no sense here."""
+    """Parse a search command. Raises BadInput if it is invalid for this session."""
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
         raise BadInput(unknown("search", verb, VERBS))
@@ -94,8 +94,9 @@ def read(session: Session, line: str) -> SearchRequest:
 
 
 def usual(session: Session, aim: SearchRequest) -> Limits:
-    """The bounds that hold if none are given: one crash, if the model allows another one, and that
-    whoever is down may come back.  A bound that makes no sense here is not among them."""
+    """Return the default bounds: one crash if the model allows another, and recovery of crashed
+    nodes. Bounds that do not apply are omitted.
+    """
     if aim.verb == "fuzz":
         return Map({"time": SECONDS, "seed": 0})
     world = session.world
@@ -124,8 +125,7 @@ def pursue(
     asks: Sequence[Ask] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
-    """Search from the present moment; `asks` may be asked once each on the way.  Raises
-    BadInput."""
+    """Run a search request, submitting each of `asks` at most once. Raises BadInput."""
     quarry = _quarry(session, aim, asks)
     match aim.verb:
         case "search":
@@ -143,9 +143,11 @@ def _asked_first(
     quarry: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOutcome:
-    """In rounds a protocol begins with what it is asked before the first one, and so does whoever
-    shows it: a way that leaves it out, or asks too late, may be shorter, but shows less.  Only if
-    there is none, anything may be asked at any time."""
+    """Search for a showpiece with all inputs submitted before the first round.
+
+    Round-based protocols start from their inputs, and a path that omits or delays them may be
+    shorter but shows less. Only if that fails may inputs come at any time.
+    """
     wanted, began = goal(session, aim), monotonic()
     here = way_to(session, wanted, replace(quarry, bounds=replace(quarry.bounds, depth=0)))
     if here.result.violation is not None:
@@ -159,7 +161,7 @@ def _asked_first(
 
 
 def _heeded(session: Session, quarry: SearchOptions) -> list[Ask]:
-    """What changes anything if it is asked now.  Who lies, or is down, is asked nothing."""
+    """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
     world, heeded = session.world, []
     with in_a_sentence(session, ()):
         for action in quarry.first:
@@ -178,8 +180,9 @@ def _by_way(
     quarry: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOptions:
-    """The rest of the search, when what a showpiece goes by has been brought about first; all of
-    it, if that is not soon found, or the showpiece is there already."""
+    """Return options that start from the showpiece's waypoint (`via`). Leave them unchanged if the
+    showpiece already holds or the waypoint is not found quickly.
+    """
     piece, bounds = session.protocol.showpieces[aim.what], quarry.bounds
     if piece.via is None:
         return quarry
@@ -196,7 +199,7 @@ def _by_way(
 
 
 def goal(session: Session, aim: SearchRequest) -> Property:
-    """Where the way leads.  Raises BadInput."""
+    """Return the target of a request as a property. Raises BadInput."""
     if aim.verb == "reach":
         return session.protocol.property(aim.what)
     if aim.verb == "way":
@@ -236,7 +239,7 @@ def _quarry(session: Session, aim: SearchRequest, asks: Sequence[Ask]) -> Search
 
 
 def _first(session: Session, piece: Showpiece) -> Iterator[Action]:
-    """What can be done, and is not done already: in a small system a node may not be there."""
+    """Yield a showpiece's initial actions, except impossible and ineffective ones."""
     here = session.world
     for each in piece.first:
         with suppress(BadInput):
@@ -249,7 +252,7 @@ def _hears(session: Session, pid: Pid, asked: Input) -> bool:
 
 
 def _limits(rest: str) -> tuple[str, Limits]:
-    """What comes before the bounds, and the bounds."""
+    """Split a request into its subject and its trailing bounds."""
     given: dict[str, int | None] = {}
     while match := _GIVEN.search(rest):
         name, number = match.groups()
@@ -261,18 +264,18 @@ def _limits(rest: str) -> tuple[str, Limits]:
 
 
 def limit(name: str, given: str) -> int | None:
-    """A bound as it is typed.  Raises BadInput."""
+    """Parse the value of a bound. Raises BadInput."""
     given = given.strip()
     if given == "any" and name not in COUNTED:
         return None
     if not re.fullmatch(r"\d{1,9}", given):
         wanted = "a number" if name in COUNTED else "a number or any"
-        raise BadInput(f"{name} should be {wanted}, and is {given!r}")
+        raise BadInput(f"{name} should be {wanted}, not {given!r}")
     return int(given)
 
 
 def spelled(number: int | None) -> str:
-    """A bound as it is typed."""
+    """Format the value of a bound."""
     return "any" if number is None else str(number)
 
 
@@ -281,7 +284,7 @@ def _check(session: Session, aim: SearchRequest) -> None:
     known = usual(session, aim)
     for name in aim.given:
         if name not in known:
-            raise BadInput(unknown("bound here", name, [n for n in BOUNDS if n in known]))
+            raise BadInput(unknown("bound", name, [n for n in BOUNDS if n in known]))
 
 
 def _check_what(session: Session, aim: SearchRequest) -> None:

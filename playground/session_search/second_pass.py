@@ -18,15 +18,17 @@ STATES = 200_000
 """The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
 
 TOLERATED_WORK = 100_000
-"""States times forgeries, where the model tolerates the traitors.  No violation is expected to end
-such a pass early, so it would otherwise turn every quick proof into a long search."""
+"""The budget in states times forgeries, when the model tolerates the Byzantine nodes. No violation
+is expected to end such a pass early, so it would otherwise turn every quick proof into a long
+search.
+"""
 
 FIRST_SHARE = 0.8
 """The part of a time limit that the first pass may use."""
 
 
 def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Finding]) -> Finding:
-    """Put a question to a driver, and again with more forgeries if it finds no violation."""
+    """Run a search, and repeat it with the derived forgeries if it finds no violation."""
     if not offers(session) or next(iter(driver.starts())).faults.forgeries == 0:
         return driver.past_failures(ask)
     bounds = driver.bounds
@@ -44,7 +46,7 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
     if second.violation or second.stopped == "interrupt":
         return Finding(together(first, second), prefix)
     both = together(second, first)
-    gap = f"derived forgeries in only {second.states:,} states (a high bound of states adds more)"
+    gap = f"derived forgeries in only {second.states:,} states (a higher state bound explores more)"
     result = replace(
         first,
         never_reached=both.never_reached,

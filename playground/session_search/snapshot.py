@@ -1,4 +1,4 @@
-"""The present state of a session, for another process."""
+"""A snapshot of a session's current state, for another process."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ from playground.values import replace
 
 @dataclass(frozen=True)
 class SessionSnapshot:
-    """A moment of a session, for another process.
+    """A picklable snapshot of a session.
 
-    protocol  the name by which it is found from any folder
-    state     pickled, with what may still be asked: to read it the protocol must be loaded
+    protocol  the name or path that loads the protocol from any folder
+    state     the pickled state and remaining inputs; load the protocol before unpickling it
     """
 
     protocol: str
@@ -32,11 +32,11 @@ class SessionSnapshot:
 
     @classmethod
     def of(cls, session: Session, asks: tuple[Ask, ...] = ()) -> SessionSnapshot:
-        """Raises BadInput if it can't go to another process."""
+        """Take a snapshot of a session. Raises BadInput if its state can't be pickled."""
         try:
             state = pickle.dumps((session.state, asks))
         except (pickle.PicklingError, AttributeError, TypeError) as error:
-            raise BadInput(f"this can't be searched in the background: {error}") from error
+            raise BadInput(f"this state can't be searched in the background: {error}") from error
         return cls(session.protocol.place, session.setup, session.world.rules.model, state)
 
     def restore(self, protocol: ProtocolFile) -> tuple[Session, tuple[Ask, ...]]:
@@ -48,7 +48,7 @@ class SessionSnapshot:
 
 
 def _as_start(state: State) -> State:
-    """The same moment as the first one of a history: what has happened was before."""
+    """Renumber a state as step 0 of a new history, including its recorded violations."""
     return replace(
         state,
         step=0,

@@ -1,4 +1,4 @@
-"""Traitors for a search: which nodes the adversary plays, and what it may forge for them."""
+"""Byzantine nodes in a search: which nodes the adversary controls, and what it may forge."""
 
 from __future__ import annotations
 
@@ -14,14 +14,15 @@ from playground.session_search.forging import forged
 from playground.text.errors import BadInput, unknown
 
 MANY = 100_000
-"""More forgeries than these are taken for infinitely many."""
+"""The number of forgeries above which a protocol's list is treated as infinite."""
 
 
 def choices(
     session: Session, corrupt: int | Map[str, int] | tuple[Pid, ...]
 ) -> Iterator[tuple[Corrupt, ...]]:
-    """The nodes that may be traitors, each choice of them once.  A traitor does nothing by itself:
-    whatever it says is forged."""
+    """Yield each possible set of Byzantine nodes. They are silent, so all their messages are
+    forged.
+    """
     world = session.world
     sets: Iterable[tuple[Pid, ...]] = ()
     if isinstance(corrupt, int):
@@ -37,10 +38,11 @@ def choices(
 
 
 def _some(session: Session, pids: Sequence[Pid], number: int) -> Iterator[tuple[Pid, ...]]:
-    """Yield every set of at most this many traitors, the largest first.  A traitor says only what
-    is forged, so it does not cover the behaviour of a loyal node."""
+    """Yield every set of at most `number` nodes, largest first. Smaller sets are needed because
+    forgeries do not cover all honest behaviour.
+    """
     if number > len(pids):
-        raise BadInput(f"there are only {len(pids)} nodes, and not {number} traitors")
+        raise BadInput(f"can't corrupt {number} nodes; there are only {len(pids)}")
     loyal = [p for p in pids if p not in session.world.corrupt]
     return chain.from_iterable(combinations(loyal, size) for size in range(number, -1, -1))
 
@@ -51,13 +53,14 @@ def _silent(session: Session, pid: Pid) -> type:
 
 
 def offers(session: Session) -> bool:
-    """Does the protocol say what could be forged?"""
+    """Check whether the protocol lists its own forgeries."""
     return hasattr(session.protocol.module, "forgeries")
 
 
 def forgeable(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Envelope, ...]:
-    """The forgeries that the protocol offers; with traitors, those in their name.  If it offers
-    none, they come of what is said in runs of it."""
+    """Return the protocol's listed forgeries, restricted to the Byzantine senders if there are any.
+    If that leaves none, derive them from honest runs.
+    """
     offer = getattr(session.protocol.module, "forgeries", None)
     names = {traitor.pid for traitor in traitors} | session.world.corrupt
     if offer is None:
@@ -75,11 +78,11 @@ def unlisted(
 
 
 def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
-    """All that the protocol offers.  Raises BadInput for what is no finite list of forgeries."""
+    """Return the protocol's listed forgeries. Raises BadInput for an invalid or endless list."""
     name, found = session.protocol.name, list[Envelope]()
     try:
         made = list(islice(offer(session.nodes), MANY + 1))
-    except Exception as error:  # whatever somebody's protocol may raise
+    except Exception as error:  # a user's protocol may raise anything
         said = f"{type(error).__name__}: {error}"
         raise BadInput(f"forgeries(nodes) of {name} raised {said}") from error
     if len(made) > MANY:
@@ -93,5 +96,5 @@ def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
                 found.append(Envelope(src, dst, message))
             case _:
                 wanted = "(sender, receiver, message)"
-                raise BadInput(f"{name} offers {each!r} as a forgery, and not a {wanted}")
+                raise BadInput(f"{name} offers {each!r} as a forgery; expected {wanted}")
     return found

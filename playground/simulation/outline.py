@@ -1,4 +1,4 @@
-"""A scenario for a protocol that has no script: its default workload, and a fair end."""
+"""Builds a scenario for a protocol without a script: its default workload, then a fair run."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from playground.values import Map
 
 
 def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenario:
-    """What is usually asked, finish, and all that is true of the properties then."""
+    """Return a scenario that submits the workload, finishes, and expects the resulting verdicts."""
     session = Session(protocol, setup)
     lines = workload(session)
     for line in lines:
         session.say(line)
     session.do(c.FinishCommand())
-    asked = [ScenarioStep(say="The nodes get their usual input.", do=lines)] if lines else []
+    asked = [ScenarioStep(say="The nodes receive the default workload.", do=lines)] if lines else []
     return Scenario(
         title=protocol.title.partition(":")[0],
         protocol=protocol.name,
@@ -28,7 +28,7 @@ def outline(protocol: ProtocolFile, setup: Mapping[str, Any] = Map()) -> Scenari
         setup=session.setup,
         step=[
             *asked,
-            ScenarioStep(say="Everything happens in a fair order, to the end.", do=["finish"]),
+            ScenarioStep(say="The fair schedule runs to the end.", do=["finish"]),
         ],
         end={**session.verdicts(), "outside": session.outside()},
     )

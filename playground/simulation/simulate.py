@@ -1,4 +1,4 @@
-"""Seeded runs of a protocol: what they cost, and what becomes of its properties."""
+"""Seeded runs of a protocol, with their costs and verdicts."""
 
 from __future__ import annotations
 
@@ -28,18 +28,16 @@ from playground.text.notation import name_text
 Policy = Literal["fifo", "live", "random", "rounds"]
 
 STEPS = 200
-"""How many steps of a run are left to chance, at most; then it goes on fairly to its end."""
+"""The maximum number of random steps in a run, after which it continues fairly to its end."""
 
 
 @dataclass(frozen=True)
 class Plan:
-    """What every run of a simulation does.
+    """The configuration shared by all runs of a simulation.
 
-    asks    lines of the notation without their verb, "p1 Propose value=A"; the protocol's workload
-            if there are none
-    policy  who moves next: the oldest message, or any; "rounds": all that is in
-            flight arrives once in each round, which is what the oldest first comes to; "live": as
-            a real cluster would run
+    asks    inputs such as "p1 Propose value=A"; by default the protocol's workload
+    policy  "fifo" delivers the oldest message, and "random" any; "rounds" delivers everything in
+            flight once per round, which is the same as "fifo"; "live" runs like a real cluster
     """
 
     protocol: ProtocolFile
@@ -50,16 +48,16 @@ class Plan:
 
     @property
     def random(self) -> bool:
-        """Do its runs differ?"""
+        """Whether the schedule or the faults are random."""
         odds = self.odds
         return self.policy == "random" or bool(odds.loss or odds.duplicate or odds.crashes)
 
 
 class BrokenInRun(NamedTuple):
-    """A property that a run broke.
+    """A violation of a property in one run.
 
-    outside  all assumptions that the run had left by then
-    trace    lines of the notation that lead there
+    outside  all assumptions that the run had violated by then
+    trace    the lines of the notation that lead to the violation
     """
 
     seed: int
@@ -71,7 +69,7 @@ class BrokenInRun(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """What became of one run; `measures` has all numbers that each of them told."""
+    """The result of one run. `measures` holds all values of each measure."""
 
     seed: int
     verdicts: dict[str, Word]
@@ -82,7 +80,7 @@ class Outcome(NamedTuple):
 
 @dataclass(frozen=True)
 class Summary:
-    """What became of all."""
+    """The results of all runs of a simulation."""
 
     seed: int
     outcomes: list[Outcome]
@@ -93,29 +91,28 @@ class Summary:
 
     @property
     def bug(self) -> bool:
-        """Did a property break inside its model?"""
+        """Whether a property was violated although its assumptions held."""
         return any(v.blame.bug for v in self.violations)
 
     def verdicts(self) -> dict[str, dict[str, int]]:
-        """For each property, how many runs came to which verdict."""
+        """Count the runs with each verdict, by property."""
         names = self.outcomes[0].verdicts
         return {
             n: dict(sorted(Counter(o.verdicts[n] for o in self.outcomes).items())) for n in names
         }
 
     def cost(self) -> dict[str, Any]:
-        """Of the one run, or least, median and most of all runs."""
+        """Return the cost of a single run, or the minimum, median and maximum of several."""
         costs = [outcome.cost for outcome in self.outcomes]
         found: dict[str, Any] = costs[0] if len(costs) == 1 else spreads(costs)
         return found
 
     def measures(self) -> dict[str, dict[str, Number] | None]:
-        """Least, median and most of what each measure told in all runs; None if it told nothing."""
+        """Return each measure's minimum, median and maximum, or None if it has no values."""
         return {name: spread(self.numbers(name)) for name in self.outcomes[0].measures}
 
     def numbers(self, name: str) -> list[Number]:
-        """What a measure told, or what was spent of a thing, such as messages or delays, in all
-        runs.  Raises BadInput if there is no such thing."""
+        """Return all values of a measure or cost, such as messages. Raises BadInput if unknown."""
         if name in self.outcomes[0].measures:
             return [n for outcome in self.outcomes for n in outcome.measures[name]]
         counts = [_counts(outcome.cost) for outcome in self.outcomes]
@@ -125,7 +122,7 @@ class Summary:
         return [each.get(name, 0) for each in counts]
 
     def report(self, histograms: Iterable[str] = ()) -> dict[str, Any]:
-        """By the contract of `playground simulate --json`; with all numbers of these measures."""
+        """Return the output of `playground simulate --json`, with histograms of these measures."""
         more = {"measures": native(self.measures())} if self.outcomes[0].measures else {}
         counts = {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}
         more |= {"histograms": native(counts)} if counts else {}
@@ -145,7 +142,7 @@ class Summary:
 def simulate(
     plan: Plan, runs: int = 1, seed: int = 0, heard: Callable[[Outcome], None] = lambda _: None
 ) -> Summary:
-    """Run i uses the seed `seed` + i; `heard` is told of each.  Raises BadInput."""
+    """Run a plan `runs` times with consecutive seeds, reporting each outcome. Raises BadInput."""
     outcomes = []
     for i in range(runs):
         outcomes.append(run(plan, seed + i))
@@ -154,7 +151,7 @@ def simulate(
 
 
 def run(plan: Plan, seed: int = 0) -> Outcome:
-    """One run: the asks, what the schedule and the odds make of them, and a fair end."""
+    """Submit the inputs, run the schedule with random faults, and finish fairly."""
     session = Session(plan.protocol, plan.setup)
     session.seed = seed
     for line in [f"ask {a}" for a in plan.asks] or workload(session):
@@ -168,7 +165,7 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
             session.do(c.FinishCommand())
     except (BadInput, CannotStep) as error:
         raise BadInput(
-            f"the run with seed {seed}, step {session.state.step + 1}: {error}"
+            f"in the run with seed {seed}, at step {session.state.step + 1}: {error}"
         ) from error
     broken = session.state.broken
     return Outcome(
@@ -182,7 +179,7 @@ def run(plan: Plan, seed: int = 0) -> Outcome:
 
 
 def _time(session: Session) -> dict[str, tuple[Number, ...]]:
-    """When the last node decided, where there is time."""
+    """Return the time of the last node's decision, in models with clocks."""
     decides = any(issubclass(kind, Decision) for kind in session.protocol.events.values())
     if session.world.time is None or not decides:
         return {}
@@ -192,7 +189,7 @@ def _time(session: Session) -> dict[str, tuple[Number, ...]]:
 
 
 def workload(session: Session) -> list[str]:
-    """What the protocol asks for one failure-free decision, as lines of the notation."""
+    """Return the protocol's workload as lines of the notation."""
     lines = []
     for pid, *inputs in session.protocol.workload(session.nodes):
         lines.append(f"ask {name_text(pid)} {' then '.join(map(typed, inputs))}")
@@ -200,8 +197,9 @@ def workload(session: Session) -> list[str]:
 
 
 class _Enough:
-    """Another schedule till every goal is reached, and then for as long again: what is late may
-    still do harm."""
+    """Runs a schedule until all goals are reached, and then for as many steps again, because late
+    messages may still cause a violation.
+    """
 
     def __init__(self, session: Session, schedule: Schedule) -> None:
         self._schedule = schedule
@@ -244,6 +242,6 @@ def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInR
 
 
 def _counts(cost: Mapping[str, Any]) -> dict[str, int]:
-    """What a run has spent, by the names that people see; messages also by their kind."""
+    """Return a run's costs under their user-facing names, and its message counts by kind."""
     spent = {"messages": "total", "delays": "delays", "disk_writes": "stable_writes"}
     return {**{name: cost[key] for name, key in spent.items()}, **cost["messages"]}

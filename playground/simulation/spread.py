@@ -1,4 +1,4 @@
-"""How numbers are spread over many runs: least, median and most, and how many there are of each."""
+"""Statistics over many runs: minimum, median, maximum and histograms."""
 
 from __future__ import annotations
 
@@ -11,12 +11,13 @@ from typing import Any, NamedTuple
 from playground.protocol.measures import Number
 
 ROWS = 16
-"""A histogram with more numbers than this puts neighbours together."""
+"""The number of distinct values above which a histogram groups them into ranges."""
 
 
 class Bin(NamedTuple):
-    """Some numbers, from `low` up to but not including `high`, or `low` alone if `high` is None;
-    and how many of them there are in each series."""
+    """A histogram bin with a count per series. It covers [low, high), or just `low` if `high` is
+    None.
+    """
 
     low: Number
     high: Number | None
@@ -24,7 +25,7 @@ class Bin(NamedTuple):
 
 
 def histogram(series: Sequence[Sequence[Number]]) -> list[Bin]:
-    """Bars from the least number of all series to the greatest."""
+    """Return bins from the smallest value in any series to the largest."""
     every = {number for numbers in series for number in numbers}
     if not every:
         return []
@@ -43,20 +44,19 @@ def histogram(series: Sequence[Sequence[Number]]) -> list[Bin]:
 
 
 def _round(width: Fraction) -> Fraction:
-    """The next of 1, 2, 5, 10, 20, ..., and of their tenths."""
+    """Round a bin width up to 1, 2 or 5 times a power of ten."""
     tens = Fraction(10) ** floor(log10(width))
     return next(n * tens for n in (1, 2, 5, 10) if n * tens >= width)
 
 
 def spread(numbers: Iterable[Number]) -> dict[str, Number] | None:
-    """Least, median and most; None if there are none."""
+    """Return the minimum, median and maximum, or None if there are no numbers."""
     known: list[Any] = sorted(numbers)
     return {"min": known[0], "median": median(known), "max": known[-1]} if known else None
 
 
 def spreads(costs: Sequence[Any]) -> Any:
-    """The same of each number in these tables of numbers, which are alike; None where no run has
-    one."""
+    """Apply `spread` to each entry of nested cost tables. An entry without any value is None."""
     known = [cost for cost in costs if cost is not None]
     if not (known and isinstance(known[0], dict)):
         return spread(known)

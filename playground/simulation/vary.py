@@ -1,4 +1,4 @@
-"""The same simulation of several set-ups of a protocol."""
+"""Repeats a simulation for several set-ups of a protocol."""
 
 from __future__ import annotations
 
@@ -12,14 +12,17 @@ from playground.text.notation import items
 
 
 def variations(plan: Plan, vary: str) -> dict[str, Plan]:
-    """For "n=3,5" the plans "n=3" and "n=5"; for the name alone one for each thing that it can be.
-    For "" the plan itself, without a name.  Raises BadInput."""
+    """Return the plans for --vary, by name. Raises BadInput.
+
+    "n=3,5" gives "n=3" and "n=5", a bare name gives one plan per possible value, and "" gives the
+    plan itself under the name "".
+    """
     if not vary:
         return {"": plan}
     name, equals, given = vary.partition("=")
     name = name.strip()
     if name in plan.setup:
-        raise BadInput(f"{name} is set, and so it can't vary")
+        raise BadInput(f"{name} is given to both --set and --vary; choose one")
     values = items(given) if given.strip() else ([] if equals else _all(plan.protocol, name))
     if not values:
         raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
@@ -33,7 +36,7 @@ def variations(plan: Plan, vary: str) -> dict[str, Plan]:
 
 
 def _all(protocol: ProtocolFile, name: str) -> list[str]:
-    """What this parameter of the setup can be, if that is a few things."""
+    """Return all values of a set-up parameter, or [] if they can't be enumerated."""
     if name == "bug" and protocol.bugs:
         return ["none", *protocol.bugs]
     if name not in protocol.parameters:

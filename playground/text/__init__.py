@@ -1,1 +1,1 @@
-"""What people read and type: the notation, its commands, errors with their place, styled text."""
+"""Parsing and formatting: the notation, its commands, located errors and styled text."""

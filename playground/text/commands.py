@@ -1,7 +1,7 @@
-"""Commands: what a script, the journal and the command line of the screen say.
+"""The commands of scripts, journals and the screen's command line.
 
-`grammar.parse` reads one line, `str(command)` prints it; each is the other's inverse.  A command is
-still words: which messages, timers and fields it means is found out when a session carries it out.
+`grammar.parse` reads one line, and `str(command)` is its inverse. A command is only syntax: a
+session resolves the messages, timers and fields that it names when it executes the command.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from playground.values import Record, text
 Fields = tuple[tuple[str, Tree], ...]
 
 AT_ONCE = 500
-"""Steps that a run may have on a screen without a word of how far it is."""
+"""The longest run that the screen executes without showing progress."""
 
 
 class Selector(Record):
-    """A message by its id, or all that fit: kind ("*" for any), sender, receivers and fields."""
+    """Selects messages by id, or by kind ("*" for any), sender, receivers and fields."""
 
     id: str = ""
     kind: str = "*"
@@ -29,7 +29,7 @@ class Selector(Record):
 
     @property
     def wild(self) -> bool:
-        """May it mean several messages?"""
+        """Whether the selector contains a wildcard, and so may match several messages."""
         return not self.id and (self.kind == "*" or ANYBODY in (self.src, *self.dsts))
 
     def __str__(self) -> str:
@@ -39,7 +39,7 @@ class Selector(Record):
 
 
 class Command(Record):
-    """Something that can be typed."""
+    """The base class of all commands in the notation."""
 
 
 Verb = Literal["deliver", "drop", "duplicate", "hold", "release"]
@@ -62,7 +62,9 @@ class EditCommand(Command):
 
 
 class ForgeCommand(Command):
-    """`layer`: the way to the layer that gets it, as typed; () for the first that takes it."""
+    """Forges a message. `layer` is the path to the receiving layer, or () for the first that
+    handles it.
+    """
 
     kind: str
     src: str
@@ -76,7 +78,7 @@ class ForgeCommand(Command):
 
 
 class ReplayCommand(Command):
-    """`to`: another receiver than it had; "" for the same."""
+    """Sends a past message again, to the node `to`, or to its original receiver if that is ""."""
 
     id: str
     to: str = ""
@@ -95,14 +97,14 @@ class FireCommand(Command):
 
 
 class ChooseCommand(FireCommand):
-    """One of the things that a node has to choose from."""
+    """Selects an option of a node's pending choice."""
 
     def __str__(self) -> str:
         return f"choose {name_text(self.pid)} {self.timer}{_print_fields(self.fields)}"
 
 
 class AskCommand(Command):
-    """`then` is asked later, one after the other, each when the one before has been answered."""
+    """Submits an input. Each input in `then` follows once the previous one is answered."""
 
     pid: str
     input: str
@@ -134,7 +136,7 @@ class RecoverCommand(Command):
 
 
 class CutCommand(Command):
-    """Groups of nodes that are cut off from each other, or one directed link."""
+    """Partitions the network into groups, or blocks one directed link."""
 
     groups: tuple[tuple[str, ...], ...] = ()
     link: tuple[str, str] | None = None
@@ -153,7 +155,7 @@ class HealCommand(Command):
 
 
 class StepCommand(Command):
-    """The next step of the fair schedule."""
+    """Takes the next step of the fair schedule."""
 
     def __str__(self) -> str:
         return "step"
@@ -177,10 +179,10 @@ class RunCommand(Command):
 
 
 class CorruptCommand(Command):
-    """The node's keys are the user's; it goes on, or follows a strategy.
+    """Makes a node Byzantine: the user holds its keys, and it runs normally or follows a strategy.
 
-    alike  a constant and its value: all nodes that have it
-    to     those to whom it is silent, if that is its strategy; () for all
+    alike  a constant and its value, to corrupt all nodes that have it
+    to     for the strategy "silent", the receivers that get nothing; () for all
     """
 
     pid: str
@@ -195,7 +197,7 @@ class CorruptCommand(Command):
 
 
 class AdvanceCommand(Command):
-    """So much real time passes."""
+    """Advances real time."""
 
     by: Instant
 
@@ -204,7 +206,7 @@ class AdvanceCommand(Command):
 
 
 class ClockCommand(Command):
-    """A clock, or each, goes at another rate, is set by an offset, or to the real time."""
+    """Changes the rate or offset of one clock or all clocks, or resets them to real time."""
 
     pid: str
     rate: Instant | None = None
@@ -221,7 +223,7 @@ Belief = Literal["suspect", "trust", "leader"]
 
 
 class OracleCommand(Command):
-    """The user, in the place of a failure detector, makes a process believe, or all."""
+    """Sets the failure detector's output at one process or at all."""
 
     verb: Belief
     pid: str
@@ -232,7 +234,7 @@ class OracleCommand(Command):
 
 
 class TickCommand(Command):
-    """The round is over, and the next one begins."""
+    """Ends the current round and starts the next."""
 
     def __str__(self) -> str:
         return "tick"
@@ -258,7 +260,7 @@ class RedoCommand(Command):
 
 
 class GoToCommand(Command):
-    """To a step of the present branch, by its number, or to a bookmark."""
+    """Moves to a numbered step of the current branch, or to a bookmark."""
 
     where: str
 

@@ -1,4 +1,4 @@
-"""What came to a long collection and what went: in the whole of it nobody would find that."""
+"""Describes a change to a long collection as the entries that were added and removed."""
 
 from __future__ import annotations
 
@@ -10,17 +10,17 @@ from playground.text.styled_text import short
 from playground.values import Map
 
 GLANCE = 40
-"""So many characters of an old and a new value can be compared at a glance."""
+"""The combined length up to which the old and new values are shown in full."""
 
 
 def delta(was: object, now: object) -> str:
-    """ "+{(c,l2):ATTACK} -{(c,l1):ATTACK}"; "" where both values in full say it better."""
+    """Format a change as "+{(c,l2):ATTACK} -{(c,l1):ATTACK}", or "" if full values are clearer."""
     came, went = changes(was, now)
     return " ".join(f"{sign}{part}" for sign, part in (("+", came), ("-", went)) if part)
 
 
 def change_label(was: object, now: object) -> str:
-    """A change in terms of labels: "(1,p1) → (2,p1)", or "+{a2} -{a1}" for a long collection."""
+    """Format a change with labels: "(1,p1) → (2,p1)", or "+{a2} -{a1}" for a long collection."""
     parts = _parts(was, now)
     if parts is None or _are_short(was, now):
         old, new = describe(was), describe(now)
@@ -31,7 +31,7 @@ def change_label(was: object, now: object) -> str:
 
 
 def changes(was: object, now: object) -> tuple[str, str]:
-    """What came, and what went; "" for nothing, and where both values in full say it better."""
+    """Format the added and the removed entries. Both are "" if the full values are clearer."""
     parts = _parts(was, now)
     if parts is None or _are_short(was, now):
         return "", ""
@@ -40,13 +40,13 @@ def changes(was: object, now: object) -> tuple[str, str]:
 
 
 def _are_short(was: Any, now: Any) -> bool:
-    """Counts entries before characters, so that long collections are not printed."""
+    """Check whether both values are short. Count entries first, to avoid printing long ones."""
     least = (len(was) + len(now)) * len("k:v," if isinstance(now, Map) else "v,")
     return least <= GLANCE and len(short(was)) + len(short(now)) <= GLANCE
 
 
 def _parts(was: Any, now: Any) -> tuple[Any, Any] | None:
-    """What came and what went; None if they are no collections, or have nothing in common."""
+    """Return the added and removed entries, or None unless both are related collections."""
     came: Any = None
     went: Any = None
     match was, now:

@@ -46,7 +46,7 @@ def elide(label: str, columns: int) -> str:
 
 
 def fit_listing(listing: Listing, columns: int) -> str:
-    """As many whole entries as fit into `columns`, and the number of the others."""
+    """Format as many whole entries as fit into `columns`, and count the rest."""
     for count in range(min(len(listing.items), max(columns, 0) // 2 + 1), 0, -1):
         if width(shown := visible(listing.shortened(count))) <= columns:
             return shown

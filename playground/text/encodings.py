@@ -1,4 +1,4 @@
-"""Decodes texts as people save them: in UTF-8 or UTF-16, with a mark at the beginning or none."""
+"""Decodes text files in UTF-8 or UTF-16, with or without a byte order mark."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ MAX_BYTES = 100_000_000
 
 MARKS = {
     codecs.BOM_UTF8: "utf-8",
-    codecs.BOM_UTF32_LE: "utf-32-le",  # begins like the mark of UTF-16, so it comes first
+    codecs.BOM_UTF32_LE: "utf-32-le",  # starts with the UTF-16 mark, so test it first
     codecs.BOM_UTF32_BE: "utf-32-be",
     codecs.BOM_UTF16_LE: "utf-16-le",
     codecs.BOM_UTF16_BE: "utf-16-be",
@@ -19,7 +19,7 @@ MARKS = {
 
 
 def text_of(path: Path) -> str:
-    """The text of a file.  Raises BadInput."""
+    """Read a text file, normalising its line endings. Raises BadInput."""
     try:
         with path.open("rb") as file:
             content = file.read(MAX_BYTES + 1)
@@ -31,7 +31,7 @@ def text_of(path: Path) -> str:
 
 
 def text_or_nothing(path: Path) -> str:
-    """For lists and titles: an unreadable file is reported when it is opened, not before."""
+    """Read a text file, or return "" on an error, which is reported when the file is opened."""
     try:
         return text_of(path)
     except BadInput:
@@ -39,7 +39,7 @@ def text_or_nothing(path: Path) -> str:
 
 
 def decoded(content: bytes, file: str) -> str:
-    """The text that a file holds.  Raises BadInput, with the place."""
+    """Decode the content of a file. Raises BadInput, with the location."""
     mark = next((mark for mark in MARKS if content.startswith(mark)), b"")
     encoding = MARKS[mark] if mark else _unmarked(content)
     content = content[len(mark) :]
@@ -58,7 +58,7 @@ def decoded(content: bytes, file: str) -> str:
 
 
 def _unmarked(content: bytes) -> str:
-    """Text in UTF-16 without a mark shows by its zeros: files for us are mostly ASCII."""
+    """Guess the encoding without a byte order mark. Mostly ASCII text has many zeros in UTF-16."""
     begin = content[:200]
     if len(begin) > 1 and begin.count(0) * 3 > len(begin):
         return "utf-16-be" if begin[0] == 0 else "utf-16-le"

@@ -6,21 +6,21 @@ from collections.abc import Iterable
 
 
 def listed(words: Iterable[str]) -> str:
-    """ "a, b and c"."""
+    """Join words as in "a, b and c"."""
     *most, last = words
     return f"{', '.join(most)} and {last}" if most else last
 
 
 def quantity(number: int, what: str) -> str:
-    """ "1 message", "2 messages"."""
+    """Format a count, as in "1 message" or "2 messages"."""
     return f"{number} {what}{'' if number == 1 else 's'}"
 
 
 def sentence(title: str) -> str:
-    """With a full stop, unless it ends as a question does."""
+    """Add a full stop, unless the title already ends in punctuation."""
     return title if title.endswith((".", "?", "!")) else f"{title}."
 
 
 def capital(sentence: str) -> str:
-    """With a capital letter at its beginning."""
+    """Capitalise the first letter and leave the rest unchanged."""
     return sentence[:1].upper() + sentence[1:]

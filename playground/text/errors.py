@@ -1,4 +1,4 @@
-"""Bad input: one clear sentence, with the place and the nearest right thing."""
+"""Errors in user input: one sentence, with the location and the closest valid name."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from pathlib import Path, PurePath
 from typing import NamedTuple
 
 MANY = 20
-"""How many names a person reads in one sentence."""
+"""The maximum number of names to list in an error."""
 
 
 class Place(NamedTuple):
-    """Where something stands in a file; line and column count from 1, None if unknown."""
+    """A location in a file. Line and column count from 1, and are None if unknown."""
 
     file: str
     line: int | None = None
@@ -22,7 +22,7 @@ class Place(NamedTuple):
 
 
 class BadInput(Exception):
-    """What a person or a file asked for can't be had; the message is one sentence for them."""
+    """Invalid input from a user or a file. The message is one sentence, shown to the user."""
 
     def __init__(self, sentence: str, place: Place | None = None) -> None:
         super().__init__(f"{place}: {sentence}" if place else sentence)
@@ -31,13 +31,13 @@ class BadInput(Exception):
 
     @property
     def brief(self) -> str:
-        """For a notice: of the file its name alone."""
+        """The message with the file's base name instead of its path, for notifications."""
         if self.place is None:
             return self.sentence
         return f"{self.place._replace(file=PurePath(self.place.file).name)}: {self.sentence}"
 
     def at(self, place: Place) -> BadInput:
-        """The same, said of a place, unless it has one already."""
+        """Return this error with a location, unless it already has one."""
         return self if self.place else BadInput(self.sentence, place)
 
 
@@ -48,7 +48,7 @@ def shortened(message: str, limit: int) -> str:
 
 
 def unknown(what: str, name: str, known: Iterable[str]) -> str:
-    """ "unknown field 'vlaue'; did you mean value?", or a list of what there is."""
+    """Describe an unknown name, with the closest match or the valid choices."""
     names = list(known)
     near = nearest(name, names)
     if near:
@@ -62,12 +62,12 @@ def unknown(what: str, name: str, known: Iterable[str]) -> str:
 
 
 def unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:
-    """Like `unknown`, of what `playground list` shows and what a file with this ending may hold."""
+    """Describe an unknown catalog name. `ending` is the suffix of files that are also valid."""
     names = list(known)
     if any(k.startswith(f"{name}/") for k in names):
-        return f"{name} is a family, not a {what}; playground list shows what is in it"
+        return f"{name} is a family, not a {what}; playground list shows its contents"
     if ending and Path(name).is_file():
-        return f"{name} is not a {what}, whose file name would end in {ending}"
+        return f"{name} is not a {what}; the file name should end in {ending}"
     beside = ending and Path(name + ending).is_file()
     near = f"./{name}{ending}" if beside else nearest(name, names)
     hint = f"did you mean {near}?" if near else "playground list shows all names"
@@ -75,8 +75,8 @@ def unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> st
 
 
 def nearest(name: str, known: Iterable[str]) -> str | None:
-    """The known name that `name` most likely stands for, in any case of letters."""
-    from difflib import get_close_matches  # where nothing is wrong nobody waits for it
+    """Return the known name closest to `name`, ignoring case, or None."""
+    from difflib import get_close_matches  # imported late: only errors need it
 
     by_lower = {k.lower(): k for k in known}
     near = get_close_matches(name.lower(), by_lower, 1, 0.6)

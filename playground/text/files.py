@@ -1,5 +1,4 @@
-"""Reads TOML files into records, and tells what is wrong with them: the place, what was found, what
-is possible there, and the nearest right spelling."""
+"""Reads TOML files into records. Errors give the location and the closest valid value."""
 
 from __future__ import annotations
 
@@ -24,8 +23,7 @@ TOO_LONG = f"a number may have at most {MAX_LENGTH} digits"
 
 
 def read(source: str, path: Path, kind: type[S]) -> S:
-    """The record that a TOML text says, which stands, or would stand, at `path`.  Raises BadInput,
-    with the place."""
+    """Parse TOML into a record of type `kind`. Raises BadInput, with a location in `path`."""
     try:
         table = tomli.loads(source)
     except tomli.TOMLDecodeError as error:
@@ -56,18 +54,18 @@ def _check_limits(value: object, where: Place, depth: int = 0) -> None:
 
 
 def _lookalike(char: str) -> str:
-    """Names what word processors and web pages put in the place of blanks and quotes."""
+    """Name a Unicode lookalike that a word processor put in place of a space or a quote."""
     name = "" if char.isascii() or char.isalnum() else unicodedata.name(char, "")
     return name and f"; found a {name.lower()} (U+{ord(char):04X})"
 
 
 def place(source: str, path: Path, *keys: str | int) -> Place:
-    """Where the thing of these keys stands: place(..., "step", 2, "do", 0)."""
+    """Return the location of a key path, as in place(..., "step", 2, "do", 0)."""
     return Place(str(path), *(locate(source, keys) or (None, None)))
 
 
 def _explained(message: str, source: str, path: Path, kind: type[msgspec.Struct]) -> BadInput:
-    """A validator's message as a sentence."""
+    """Turn a msgspec validation message into a BadInput with a location."""
     sentence, _, where = message.partition(" - at `")
     keys = _keys(where.rstrip("`"))
     if unknown := re.fullmatch(r"Object contains unknown field `(.*)`", sentence):
@@ -78,7 +76,7 @@ def _explained(message: str, source: str, path: Path, kind: type[msgspec.Struct]
         sentence = f"the key {missing.group(1)!r} is missing"
     elif value := re.fullmatch(r"Invalid enum value '(.*)'", sentence):
         choices = [str(c) for c in get_args(_type_at(kind, keys))]
-        sentence = f"{value.group(1)!r} is not possible here; {_hint(value.group(1), choices)}"
+        sentence = f"{value.group(1)!r} is not allowed here; {_hint(value.group(1), choices)}"
     else:
         name = ".".join(str(k) for k in keys) or "the file"
         sentence = f"{name}: {_lower(sentence).replace('`', '')}"
@@ -91,7 +89,7 @@ def _hint(found: str, possible: list[str]) -> str:
 
 
 def _keys(where: str) -> list[str | int]:
-    """`$.step[2].do` as ["step", 2, "do"]."""
+    """Split a path such as `$.step[2].do` into ["step", 2, "do"]."""
     keys: list[str | int] = []
     for name, index in re.findall(r"\.([^.\[]+)|\[(\d+|\.\.\.)\]", where):
         if name:
@@ -102,7 +100,7 @@ def _keys(where: str) -> list[str | int]:
 
 
 def _type_at(kind: Any, keys: list[str | int]) -> Any:
-    """The type that is wanted at the end of these keys."""
+    """Return the type expected at a key path."""
     kind = _plain(kind)
     for key in keys:
         if isinstance(kind, type) and issubclass(kind, msgspec.Struct):
@@ -113,7 +111,7 @@ def _type_at(kind: Any, keys: list[str | int]) -> Any:
 
 
 def _plain(kind: Any) -> Any:
-    """Without annotations, and without "or nothing"."""
+    """Strip Annotated and Optional from a type."""
     if get_origin(kind) is Annotated:
         return _plain(get_args(kind)[0])
     if get_origin(kind) in (Union, UnionType):

@@ -1,4 +1,4 @@
-"""Reads commands: one line of the notation each.  `str(command)` is the inverse of `parse`."""
+"""Parses commands, one per line. `str(command)` is the inverse of `parse`."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ from playground.text.numbers import fraction
 
 
 def parse(line: str) -> Command:
-    """The command that `line` says.  Raises BadInput."""
+    """Parse one line into a command. Raises BadInput."""
     words = line.split(maxsplit=1)
     if not words:
         raise BadInput("a command is missing; try deliver, step, ask or finish")
@@ -58,12 +58,12 @@ def parse(line: str) -> Command:
         return parser(rest)
     except BadInput as error:
         raise BadInput(f"{error.sentence} (in {line!r})") from None
-    except ValueError:  # of thousands of digits Python makes no number
-        raise BadInput("a number in it is too long") from None
+    except ValueError:  # Python refuses to read thousands of digits
+        raise BadInput("a number in the command is too long") from None
 
 
 _TIMER = rf"{NAME}(?:\.\([^()\s]*\)\.[\w.]+)?"
-"""Also of a layer whose key is a tuple: slots.(1,p1).Beat."""
+"""A timer name, which may include a layer whose key is a tuple: slots.(1,p1).Beat."""
 _ID = re.compile(r"m\d{1,18}(?!\d)'*")
 _LINK = re.compile(rf"(\*|{NAME})\s*>\s*(\*|{NAME}(?:\s*,\s*{NAME})*)")
 _LAYER = re.compile(r'([\w-]+|"[^"]*"|\w*\([^>]*?\))\.')
@@ -71,7 +71,7 @@ _KIND = re.compile(r"\*|[\w-]+")
 
 
 def _fields(rest: str) -> Fields:
-    """name=value pairs to the end of the line."""
+    """Parse name=value pairs up to the end of the line."""
     fields: list[tuple[str, Tree]] = []
     while rest := rest.strip():
         match = re.match(r"([^\W\d]\w*)\s*=\s*", rest)
@@ -89,10 +89,10 @@ _KIND_OF_ALL = re.compile(r"([\w-]+)\s+\*(?![\s>]*>)")
 
 
 _WHICH = (
-    "say which message: its id, as in m12, kind and link, as in Accept p1>a2, or all of a kind, "
+    "expected a message: an id, as in m12, a kind and link, as in Accept p1>a2, or all of a kind, "
     "as in Accept *"
 )
-_FORGED = "say what, and from whom to whom, as in forge Accept p1>a2 n=(9,p1) value=X"
+_FORGED = "expected a kind, sender and receiver, as in forge Accept p1>a2 n=(9,p1) value=X"
 
 
 def _kind_and_link(rest: str, wanted: str = _WHICH) -> tuple[str, str, tuple[str, ...], str]:
@@ -112,7 +112,7 @@ def _names(listed: str) -> tuple[str, ...]:
 def _selector(rest: str) -> Selector:
     if match := _ID.match(rest):
         if rest[match.end() :].strip():
-            raise BadInput(f"{rest[match.end() :].strip()!r} is left over after {match.group()}")
+            raise BadInput(f"unexpected {rest[match.end() :].strip()!r} after {match.group()}")
         return Selector(id=match.group())
     if rest == "*":
         return Selector()
@@ -130,7 +130,7 @@ def _edit(rest: str) -> Command:
     match = _ID.match(rest)
     fields = _fields(rest[match.end() :]) if match else ()
     if match is None or not fields:
-        raise BadInput("say which message and what to change, as in edit m12 n=(9,p2)")
+        raise BadInput("expected a message id and new field values, as in edit m12 n=(9,p2)")
     return EditCommand(Selector(id=match.group()), fields)
 
 
@@ -141,21 +141,21 @@ def _forge(rest: str) -> Command:
         rest = rest[step.end() :]
     kind, src, dsts, fields = _kind_and_link(rest, _FORGED)
     if kind == "*" or ANYBODY in (src, *dsts):
-        raise BadInput("a forgery names its kind, sender and receivers; * is not possible")
+        raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
     return ForgeCommand(kind, src, dsts, _fields(fields), tuple(layer))
 
 
 def _replay(rest: str) -> Command:
     match = re.fullmatch(rf"({_ID.pattern})(?:\s+to\s*=\s*({NAME}))?", rest)
     if match is None:
-        raise BadInput("say which message by its id, and perhaps to whom: replay m3 to=p2")
+        raise BadInput("expected a message id and an optional receiver, as in replay m3 to=p2")
     return ReplayCommand(match.group(1), plain_name(match.group(2) or ""))
 
 
 def _who_and_what(rest: str, example: str) -> tuple[str, str, Fields]:
     match = re.match(rf"(\*|{NAME})\s+({_TIMER})", rest)
     if match is None:
-        raise BadInput(f"say who and what, as in {example}")
+        raise BadInput(f"expected a node and an event, as in {example}")
     who, what = map(plain_name, match.groups())
     return who, what, _fields(rest[match.end() :])
 
@@ -190,7 +190,7 @@ def _recover(rest: str) -> Command:
 
 
 def _corrupt(rest: str) -> Command:
-    """A node, or all nodes whose constant has this value: those that run the same program."""
+    """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
     if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
         return CorruptCommand(ANYBODY, same.group(3) or "", (same.group(1), same.group(2)))
     to = rf"\s+to\s*=\s*({NAME}(?:\s*,\s*{NAME})*)"
@@ -199,7 +199,7 @@ def _corrupt(rest: str) -> Command:
         raise BadInput("name a node, and optionally its strategy: corrupt a3 silent")
     who, strategy, deaf = match.groups()
     if deaf and strategy != "silent":
-        raise BadInput("to= says to whom a traitor is silent, as in corrupt a3 silent to=p1")
+        raise BadInput("to= needs the strategy silent, as in corrupt a3 silent to=p1")
     return CorruptCommand(plain_name(who), strategy or "", to=_names(deaf or ""))
 
 
@@ -223,7 +223,7 @@ def _number(word: str | None) -> Instant | None:
 def _advance(rest: str) -> Command:
     by = _number(rest) if re.fullmatch(_NUMBER, rest) else None
     if by is None:
-        raise BadInput("say how much time passes, as in advance 10")
+        raise BadInput("expected a duration, as in advance 10")
     return AdvanceCommand(by)
 
 
@@ -245,10 +245,10 @@ def _cut(rest: str) -> Command:
     if link := re.fullmatch(rf"({NAME})\s*>\s*({NAME})", rest):
         return CutCommand(link=(plain_name(link.group(1)), plain_name(link.group(2))))
     if not re.fullmatch(rf"{_GROUP}(?:\s*\|\s*{_GROUP})*", rest):
-        raise BadInput("say what is cut off, as in cut {p1,a1} | {a2,a3} or cut p1>a2")
+        raise BadInput("expected groups or a link, as in cut {p1,a1} | {a2,a3} or cut p1>a2")
     groups = tuple(_names(group) for group in re.findall(_GROUP, rest))
     if len(groups) < 2:
-        raise BadInput("a cut needs two groups, as in cut {p1,a1} | {a2,a3}")
+        raise BadInput("a partition needs two groups, as in cut {p1,a1} | {a2,a3}")
     return CutCommand(groups)
 
 
@@ -257,7 +257,7 @@ def _heal(rest: str) -> Command:
         return HealCommand()
     link = re.fullmatch(rf"({NAME})\s*>\s*({NAME})", rest)
     if link is None:
-        raise BadInput("heal takes nothing, or one link, as in heal p1>a2")
+        raise BadInput("heal takes no argument or one link, as in heal p1>a2")
     return HealCommand((plain_name(link.group(1)), plain_name(link.group(2))))
 
 
@@ -281,7 +281,7 @@ def _seed(rest: str) -> Command:
 def _bare(command: Callable[[], Command]) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if rest:
-            raise BadInput(f"{rest!r} is left over")
+            raise BadInput(f"unexpected argument {rest!r}")
         return command()
 
     return read
@@ -299,7 +299,7 @@ def _counted(command: Callable[[int], Command]) -> Callable[[str], Command]:
 def _named(command: Callable[[str], Command], example: str) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         if not re.fullmatch(r"[\w.-]+", rest):
-            raise BadInput(f"say where, as in {example}")
+            raise BadInput(f"expected one name or number, as in {example}")
         return command(rest)
 
     return read
@@ -337,6 +337,6 @@ _MEANT = {
     "send": "forge", "inject": "forge", "lose": "drop", "copy": "duplicate", "delay": "hold",
     "change": "edit", "timer": "fire", "timeout": "fire", "random": "seed", "wait": "advance",
 }  # fmt: skip
-"""Other words for what a command does."""
+"""Common synonyms of commands, for suggestions."""
 
 WORDS: tuple[str, ...] = tuple(_PARSERS)

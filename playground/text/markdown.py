@@ -1,7 +1,7 @@
-"""Narration in Markdown, as lines: paragraphs, headings, lists, and code that stays as it is.
+"""Renders Markdown narration as styled lines: paragraphs, headings, lists and fenced code.
 
-The narration is on the first screen, which would open a third later if it had to load a library for
-the little of Markdown that lines of cells can show.
+Narration appears on the first screen. Importing a Markdown library for this small subset would make
+start-up a third slower.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from itertools import pairwise
 from playground.text.styled_text import Line, line, prose, visible
 
 BULLET = "·"
-"""What a list has before each of its items; there are large letters for it, too."""
+"""The bullet of list items. The large font has a glyph for it too."""
 
 _HEADING = re.compile(r"#{1,6}\s+(.*?)\s*#*")
 _ITEM = re.compile(r"([-*+]|\d{1,3}[.)])\s+(.*)")
@@ -21,7 +21,7 @@ _FENCE = ("```", "~~~")
 
 
 def paragraphs(text: str) -> list[Line]:
-    """A line for each paragraph, heading and item, and for each row of fenced code."""
+    """Return a line for each paragraph, heading, list item and row of fenced code."""
     return [*_lines(text)]
 
 
@@ -45,7 +45,7 @@ def _lines(text: str) -> Iterator[Line]:
 
 
 def _joined(rows: list[str]) -> str:
-    """The rows of a paragraph or of an item."""
+    """Join the source rows of a paragraph or list item."""
     if rows[0].startswith("> "):  # quoted
         rows = [row.removeprefix("> ") for row in rows]
     told = " ".join(rows).removesuffix("\\")
@@ -54,8 +54,11 @@ def _joined(rows: list[str]) -> str:
 
 
 def _ends(row: str, item: bool) -> bool:
-    """Does this row end what stands above it?  A number does so only after an item or as the first
-    of a list: else a sentence may just be broken before it."""
+    """Check whether this row ends the preceding paragraph.
+
+    A numbered row does so only after a list item or if it is number 1, because a sentence may wrap
+    just before a number.
+    """
     begins = _ITEM.fullmatch(row)
     if begins is not None:
         mark = begins.group(1)

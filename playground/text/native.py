@@ -1,4 +1,4 @@
-"""Values as JSON knows them, for programs that know nothing of ours."""
+"""Converts values to plain JSON types, for other programs."""
 
 from __future__ import annotations
 
@@ -11,8 +11,11 @@ from playground.values import text
 
 
 def native(value: Any) -> Any:
-    """Tuples and sets as arrays (sets sorted), maps as objects with text keys, None as null, times
-    as numbers, a message inside a value as an object that tells its kind first."""
+    """Convert a value to JSON types.
+
+    Tuples and sets become arrays (sets sorted), maps become objects with string keys, times become
+    numbers, and a nested message becomes an object whose first key is its kind.
+    """
     match value:
         case None | bool() | int() | float() | str():
             return value
@@ -31,12 +34,12 @@ def native(value: Any) -> Any:
 
 
 def fields(event: Event) -> dict[str, Any]:
-    """The fields of a message, timer, input or output."""
+    """Convert the fields of a message, timer, input or output to JSON types."""
     return {name: native(getattr(event, name)) for name in event.names()}
 
 
 def _order(value: Any) -> tuple[str, Any]:
-    """Numbers by their size, all else by its text; any set has an order, the same everywhere."""
+    """Return a deterministic sort key for any set: numbers by value, the rest by text."""
     if isinstance(value, int | float | Fraction):
         return "", (value, "")
     return type(value).__name__, (0, text(value))

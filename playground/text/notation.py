@@ -1,10 +1,10 @@
-"""The text form of values: `playground.values.text` prints them, this module reads them.
+"""The text form of values: `playground.values.text` prints them, this module parses them.
 
     -  None      true      12      A  "any text"      (1, p1)      {a1, a2}      {a1: (1, A)}
     Prepare((1, p1))       a message inside a value, or another record
 
-Reading goes in two steps: `read` makes a tree of what stands there, `conform` gives it the type
-that is wanted there.  So `A` needs no quotes, and `1` may be a number here and a name there.
+Parsing has two stages: `read` builds a syntax tree, and `conform` converts it to the expected
+type.  So `A` needs no quotes, and `1` can be a number in one field and a name in another.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from playground.values import Record, names_of, quoted
 
 
 class BareWord(Record):
-    """A bare word."""
+    """An unquoted word."""
 
     word: str
 
@@ -45,7 +45,7 @@ class Quoted(Record):
 
 
 class Bracketed(Record):
-    """(a, b), {a, b} or Kind(a, b); a pair of a map is a Group with bracket ":"."""
+    """A tuple (a, b), a set or map {a, b}, or a record Kind(a, b). A map entry has bracket ":"."""
 
     bracket: Literal["(", "{", ":"]
     items: tuple[Tree, ...]
@@ -73,15 +73,15 @@ _TOKEN = re.compile(
 
 _BARE_NAME = r"""[^\s,>|{}()="'*][^\s,>|{}()="*]*"""
 NAME = rf"(?:{_BARE_NAME}|{QUOTED})"
-"""A node in a command: quoted if there is a space in it, or a sign that means something there."""
+"""A node name in a command. It is quoted if it contains a space or a reserved character."""
 
 
 ANYBODY = "\0"
-"""Every node that may be meant, which is typed as *; a node may be called *, too."""
+"""The wildcard for nodes, typed as *. It differs from "*", which is a valid node name."""
 
 
 def name_text(pid: str) -> str:
-    """A node, or all of them, as it is typed in a command."""
+    """Format a node name, or the wildcard, as it is typed in a command."""
     if pid == ANYBODY:
         return "*"
     return pid if re.fullmatch(rf"({_BARE_NAME})?", pid) else quoted(pid)
@@ -92,12 +92,12 @@ def link_text(src: str, *dsts: str) -> str:
 
 
 def groups_text(*groups: Iterable[str]) -> str:
-    """Groups that are cut off from each other: "{p1,a1} | {a2,a3}"."""
+    """Format the sides of a partition, as in "{p1,a1} | {a2,a3}"."""
     return " | ".join("{" + ",".join(map(name_text, group)) + "}" for group in groups)
 
 
 def plain_name(typed: str) -> str:
-    """The node that is meant: the inverse of `name_text`."""
+    """Parse a typed node name. This is the inverse of `name_text`."""
     if typed == "*":
         return ANYBODY
     return _string(typed) if typed.startswith('"') else typed
@@ -111,11 +111,11 @@ def _string(typed: str) -> str:
 
 
 DEEPEST = 50
-"""How deep values may be nested; Python can't follow any depth."""
+"""The maximum nesting depth of a value, well below Python's recursion limit."""
 
 
 class Reader:
-    """Reads trees from a line, from left to right.  Raises BadInput, with a column in the line."""
+    """Parses syntax trees from a line, left to right. Raises BadInput."""
 
     def __init__(self, line: str, at: int = 0) -> None:
         self.line = line
@@ -180,46 +180,46 @@ class Reader:
 
 
 def read(line: str) -> Tree:
-    """The tree of one value that takes up the whole line."""
+    """Parse a line that consists of exactly one value."""
     reader = Reader(line)
     tree = reader.tree()
     if reader.rest():
-        raise BadInput(f"{reader.rest()!r} is left over after {tree}")
+        raise BadInput(f"unexpected {reader.rest()!r} after {tree}")
     return tree
 
 
 def parted(line: str, word: str) -> list[str]:
-    """What this word joins, unless it stands in quotes."""
+    """Split a line at `word`, except inside quotes."""
     joined = re.finditer(rf"""{QUOTED}|(?<!\w)'[^']*'|(?P<word>\s+{word}\s+)""", line)
     ends = [0, *(at for match in joined if match["word"] for at in match.span()), len(line)]
     return [line[a:b] for a, b in zip(ends[::2], ends[1::2], strict=True)]
 
 
 def items(line: str) -> list[str]:
-    """The values of a line that commas separate, each as it can be typed."""
+    """Split a line of comma-separated values, and return each in the notation."""
     try:
         tree = read(f"({line})")
     except BadInput:
-        raise BadInput(f"{line!r} should be values with commas between them, as in 3,5") from None
+        raise BadInput(f"{line!r} should be comma-separated values, as in 3,5") from None
     assert isinstance(tree, Bracketed)
     return [str(item) for item in tree.items]
 
 
 Classes = Mapping[str, type[Any]]
-"""By their names, the classes of events and other records that may stand where any value may."""
+"""The event and record classes, by name, that may appear in a field of type Any."""
 
 
 def value(line: str, kind: Any, known: Classes = Map()) -> Any:
-    """The value that `line` says where a `kind` (a type, as in an annotation) is wanted."""
+    """Parse a line as a value of the type annotation `kind`."""
     return conform(read(line), kind, known)
 
 
 class Misfit(BadInput):
-    """The text is well formed, but no value of the type that is wanted."""
+    """The text is well formed, but is not a value of the expected type."""
 
 
 def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
-    """The value of type `kind` that `tree` says.  Raises Misfit."""
+    """Convert a syntax tree to a value of type `kind`. Raises Misfit."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
         return conform(tree, args[0], known)
@@ -233,7 +233,7 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
                 return choice
         near = nearest(str(tree), map(str, args))
         hint = f"did you mean {near}?" if near else f"choose {', '.join(map(str, args))}"
-        raise Misfit(f"{tree} is not possible here; {hint}")
+        raise Misfit(f"{tree} is not allowed here; {hint}")
     match tree:
         case Bracketed("(", items, "") if origin is tuple:
             return _tuple(tree, items, args, known)
@@ -266,7 +266,9 @@ def _plain(tree: BareWord | Quoted) -> str:
 
 
 def _either(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
-    """The first type that fits; a plain string fits nearly everything, so it comes last."""
+    """Convert to the first matching type of a union. Strings match almost anything, so try them
+    last.
+    """
     misfits = []
     for kind in sorted(kinds, key=lambda k: (k is not NoneType, k is str or _is_str(k))):
         try:
@@ -305,7 +307,7 @@ def _map(
 
 
 def _given(kind: Any) -> dict[str, Any]:
-    """The types of those fields that an annotation such as Signed[Prepare] gives."""
+    """Return the field types that a generic annotation such as Signed[Prepare] determines."""
     wanted: Any = get_origin(kind)
     if not has_fields(wanted):
         return {}
@@ -315,14 +317,14 @@ def _given(kind: Any) -> dict[str, Any]:
 
 
 def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Classes) -> Any:
-    """An event or another record of this name, and of a type that may stand here."""
+    """Build the event or record called `name`, which must be a subtype of `kind`."""
     wanted: Any = get_origin(kind) or kind
     if wanted is Any or not isinstance(wanted, type):
         wanted = object
     possible = {n: c for n, c in known.items() if issubclass(c, wanted)}
     if has_fields(wanted):
         possible.setdefault(wanted.__name__, wanted)
-        if wanted is Signed:  # authentication codes do as well
+        if wanted is Signed:  # a MAC is accepted in place of a signature
             possible.setdefault(Tagged.__name__, Tagged)
     elif wanted in _NAMES or wanted in (tuple, frozenset, Map):
         raise Misfit(f"{tree} is not {name_of(kind)}")
@@ -336,8 +338,8 @@ def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Cl
     values = {n: conform(i, k, known) for i, (n, k) in zip(items, hints.items(), strict=True)}
     try:
         return found(**values)
-    except (TypeError, ValueError) as error:  # as the record itself checks what it holds
-        raise Misfit(f"{tree} is not possible: {error}") from None
+    except (TypeError, ValueError) as error:  # the record validates its own fields
+        raise Misfit(f"{tree} is invalid: {error}") from None
 
 
 def _member(tree: BareWord | Quoted, kind: type[Enum]) -> Enum:
@@ -378,7 +380,7 @@ def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
 
 
 def _guess(tree: Tree, known: Classes) -> Any:
-    """What is most likely meant where any value may stand."""
+    """Infer the most likely value for a field of type Any."""
     match tree:
         case Quoted(string):
             return string
@@ -403,27 +405,27 @@ def _guess(tree: Tree, known: Classes) -> Any:
 
 
 def has_fields(kind: Any) -> bool:
-    """Is it the class of events, of other records, or of frozen dataclasses?"""
+    """Check whether `kind` is an event class, another record class or a frozen dataclass."""
     return isinstance(kind, type) and names_of(kind) is not None
 
 
 def classes_in(*kinds: Any) -> dict[str, type[Any]]:
-    """The classes of records that may stand in values of these types, at any depth."""
+    """Return the record classes that may appear in values of these types, at any depth."""
     return {kind.__name__: kind for kind in types_in(*kinds) if has_fields(kind)}
 
 
 def types_in(*kinds: Any) -> Iterator[Any]:
-    """These types, and all that stand in them, each once."""
+    """Yield these types and all types nested in them, each once."""
     known = list(kinds)
-    for kind in known:  # it grows
+    for kind in known:  # the list grows during the loop
         yield kind
         inner = [*get_args(kind), *(fields_of(kind).values() if has_fields(kind) else ())]
         known += [part for part in inner if part not in known]
 
 
 def fields_of(kind: type[Any]) -> Mapping[str, Any]:
-    """The fields of an event, another record or a role, with their types."""
-    known: Any = kind  # mypy takes the hash of a Role for that of its class
+    """Return the fields of an event, record or role, with their types."""
+    known: Any = kind  # mypy confuses a Role's __hash__ with that of its class
     return _fields_of(known)
 
 
@@ -436,7 +438,7 @@ def _fields_of(kind: Any) -> Mapping[str, Any]:
 
 
 def snake(name: str) -> str:
-    """NoLogRound as no_log_round: how a class is named in a scenario."""
+    """Convert a class name to its form in scenarios: NoLogRound to no_log_round."""
     return re.sub(r"(?<!^)(?=[A-Z])", "_", name).lower()
 
 
@@ -447,16 +449,16 @@ _NAMES = {
     float: "a number",
     Fraction: "a number, such as 10, 0.5 or 1/3",
     Layers: "the name of a protocol",
-    Signed: "something signed, as in Signed(A, p1)",
+    Signed: "a signed value, as in Signed(A, p1)",
     AnyRecord: "a record",
 }
 
 
 def name_of(kind: Any) -> str:
-    """What a person calls a type: "an integer", "(an integer, a text)"."""
+    """Describe a type for users, as in "an integer" or "(an integer, a string)"."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Signed:
-        return f"something signed, as in Signed({name_of(args[0])}(...), p1)"
+        return f"a signed value, as in Signed({name_of(args[0])}(...), p1)"
     if kind in (NoneType, None):
         return "-"
     if kind in _NAMES:

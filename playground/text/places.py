@@ -1,7 +1,7 @@
-"""Where a key or an item stands in a TOML text, so that an error can point at it.
+"""Finds the location of a key or item in TOML text, so that an error can point at it.
 
-TOML readers tell places of malformed text only.  This finds the place of something well formed that
-turned out to be wrong, by walking over the text's tables, keys, strings and brackets.
+TOML parsers report locations only for syntax errors. This module locates values that parse but are
+invalid, by scanning the text's tables, keys, strings and brackets.
 """
 
 from __future__ import annotations
@@ -19,8 +19,10 @@ _TOKEN = re.compile(
 
 
 def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
-    """Line and column (from 1) of what `path` names, such as ("step", 2, "do", 0), or of the
-    nearest thing around it; None if nothing of it is there."""
+    """Return the line and column (from 1) of a key path such as ("step", 2, "do", 0).
+
+    Fall back to the closest enclosing key, or None if there is none.
+    """
     places = _places(source)
     wanted = tuple(path)
     while wanted and wanted not in places:
@@ -32,7 +34,7 @@ def locate(source: str, path: Sequence[str | int]) -> tuple[int, int] | None:
 
 
 def _places(source: str) -> dict[Path, int]:
-    """The offset of every key and item of the text."""
+    """Return the offset of every key and item in the text."""
     walker = _Walker(source)
     walker.document()
     return walker.places
@@ -81,7 +83,7 @@ class _Walker:
         return last
 
     def _resolved(self, keys: list[str]) -> Path:
-        """A dotted name, through the last item of each array of tables."""
+        """Resolve a dotted name, taking the last item of each array of tables."""
         path: Path = ()
         for key in keys:
             path = (*path, key)

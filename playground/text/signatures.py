@@ -1,6 +1,6 @@
-"""Signed messages as a paper writes them: "PREPARE 0.1 A, signed r1".
+"""Formats signed messages as papers do: "PREPARE 0.1 A, signed r1".
 
-For the eye alone: in full, as it can be typed, a certificate would fill the screen.
+This form is for display only. In the full notation, a certificate would fill the screen.
 """
 
 from __future__ import annotations
@@ -14,17 +14,17 @@ from playground.values import parts_of, text
 
 
 def abridged(value: object) -> str:
-    """A value in the notation, but for its signed messages."""
+    """Format a value in the notation, with its signed messages abbreviated."""
     return text(_abridged(value))
 
 
 def brief(value: object) -> str:
-    """The same without the blanks that it can do without."""
+    """Format a value like `abridged`, without optional spaces."""
     return squeeze(abridged(value)).replace(",signed ", ", signed ")
 
 
 class _Words:
-    """What stands in a value for something longer."""
+    """A placeholder that prints as the given text."""
 
     def __init__(self, words: str) -> None:
         self._words = words
@@ -50,8 +50,10 @@ def _abridged(value: Any) -> Any:
 
 
 def _said(body: Record) -> str:
-    """Its label and what it says.  Numbers at the beginning are one, such as 0.1 for view 0 and
-    number 1.  What is signed inside is left out, as a digest tells of it; certificates are counted.
+    """Format a signed body as its label and fields.
+
+    Leading integers are joined, as in 0.1 for view 0 and sequence number 1. Nested signed values
+    are omitted, because a digest identifies them. A certificate is shown as its size.
     """
     values = [*(parts_of(body) or {}).values()]
     place = [*takewhile(lambda value: type(value) is int, values)]

@@ -1,6 +1,6 @@
-"""Text for screens without a screen: lines of cells, each a text and a tag that says what it means.
+"""Styled text without a UI library: a line is a tuple of cells, each a string and a semantic tag.
 
-A shell gives a tag its look; the text alone must say everything, for those who see no colours.
+A front end maps tags to styles. The text must be complete without them, for users without colour.
 """
 
 from __future__ import annotations
@@ -18,20 +18,20 @@ Cell = tuple[str, str]
 Line = tuple[Cell, ...]
 
 HUES = ("hue1", "hue2", "hue3", "hue4", "hue5", "hue6")
-"""Of values, and of those who lead with them."""
+"""The colour tags for values and for the leaders that propose them."""
 
 TAGS: tuple[str, ...] = (
     *HUES,
-    "frame",  # of a pane
-    "title",  # in a frame
-    "focus",  # the frame of a pane that the keys go to
-    "arrow",  # of a message, in the past
-    "key",  # on the keyboard
-    "dim",  # what is there, and does not matter now
-    "name",  # of a node
-    "kind",  # of a message
-    "now",  # what the last step did
-    "old",  # what it replaced
+    "frame",  # a pane's border
+    "title",  # a pane's title
+    "focus",  # the border of the focused pane
+    "arrow",  # a message in the diagram
+    "key",  # a keyboard key
+    "dim",  # secondary information
+    "name",  # a node's name
+    "kind",  # a message kind
+    "now",  # a value that the last step wrote
+    "old",  # the value that it replaced
     "good",
     "bad",
     "warn",
@@ -42,16 +42,16 @@ TAGS: tuple[str, ...] = (
 )
 
 LINK = "link "
-"""Before a tag: the text can be clicked."""
+"""The tag prefix that marks text as clickable."""
 
 
 def line(*cells: str | Cell) -> Line:
-    """`line("a ", ("b", "now"))`: cells without a tag may be plain texts."""
+    """Build a line, as in `line("a ", ("b", "now"))`. Plain strings become untagged cells."""
     return tuple((c, "") if isinstance(c, str) else c for c in cells if c and c[0])
 
 
 def merged(cells: Iterable[Cell]) -> list[Cell]:
-    """The same, with neighbours of the same tag in one cell."""
+    """Merge adjacent cells that have the same tag."""
     return [("".join(t for t, _ in run), tag) for tag, run in groupby(cells, itemgetter(1))]
 
 
@@ -60,7 +60,7 @@ def plain(cells: Iterable[Cell]) -> str:
 
 
 def visible(string: str, keep: str = "") -> str:
-    """The text with everything that a terminal might obey shown instead: ␛ for an escape."""
+    """Replace control characters with visible symbols, such as ␛ for escape."""
     if string.isprintable():
         return string
     return "".join(
@@ -78,7 +78,7 @@ def _picture(char: str) -> str:
 
 
 def width(string: str) -> int:
-    """How many columns a printable text takes."""
+    """Return the width of printable text in terminal columns."""
     if string.isascii():
         return len(string)
     return _width(string)
@@ -101,8 +101,10 @@ def length(cells: Line) -> int:
 
 
 def clip(string: str, columns: int) -> str:
-    """At most so many columns; what is missing is told by an ellipsis.  Half a number would be
-    another number, so it is left out as a whole."""
+    """Truncate text to `columns`, ending it with an ellipsis.
+
+    A number is dropped rather than cut, because its first digits would read as another number.
+    """
     if width(string) <= columns:
         return string
     if columns <= 0:
@@ -123,20 +125,20 @@ def _head(string: str, columns: int) -> str:
 
 
 def pad(string: str, columns: int) -> str:
-    """Exactly so many columns, clipped or filled with blanks."""
+    """Truncate or pad text to exactly `columns`."""
     clipped = clip(string, columns)
     return clipped + " " * (columns - width(clipped))
 
 
 def spread(left: Line, right: Line, columns: int) -> Line:
-    """One at each end of so many columns; the left one gives way."""
+    """Align one line left and one right within `columns`, truncating the left one first."""
     right = clip_line(right, columns)
     left = clip_line(left, max(columns - length(right) - 1, 0))
     return line(*left, " " * (columns - length(left) - length(right)), *right)
 
 
 def clip_line(cells: Line, columns: int) -> Line:
-    """At most so many columns of a line."""
+    """Truncate a line to `columns`."""
     if length(cells) <= columns:
         return cells
     kept: list[Cell] = []
@@ -151,8 +153,7 @@ def clip_line(cells: Line, columns: int) -> Line:
 
 
 def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
-    """The line broken at blanks and after commas, into lines of at most so many columns; those
-    after the first are indented."""
+    """Wrap a line at spaces and after commas. Continuation lines are indented by `indent`."""
     if length(cells) <= columns:
         return [cells]
     whole = plain(cells)
@@ -164,8 +165,7 @@ def wrap(cells: Line, columns: int, indent: int = 0) -> list[Line]:
 
 
 def wrap_value(notation: str, columns: int) -> list[str]:
-    """A printed value in lines of at most so many columns.  A collection is broken between its
-    entries, as far as one of them fits a line."""
+    """Wrap a printed value to `columns`, breaking between a collection's entries if possible."""
     lines: list[str] = []
     for entry in _entries(notation):
         if lines and width(lines[-1] + entry) <= columns:
@@ -176,7 +176,7 @@ def wrap_value(notation: str, columns: int) -> list[str]:
 
 
 def _entries(notation: str) -> list[str]:
-    """The entries of a collection, the first with its bracket; whatever else whole."""
+    """Split a printed collection into entries, keeping the brackets. Other values stay whole."""
     depth, start = 0, 0
     found: list[str] = []
     for match in re.finditer(r'"(?:[^"\\]|\\.)*"|[({\[]|[)}\]]|,', notation):
@@ -186,18 +186,19 @@ def _entries(notation: str) -> list[str]:
             found.append(notation[start : match.end()])
             start = match.end()
     rest = notation[start:]
-    if found and rest in (")", "}"):  # of a tuple with one entry
+    if found and rest in (")", "}"):  # the end of a one-element tuple
         return [*found[:-1], found[-1] + rest]
     return [*found, rest]
 
 
 _WORD = re.compile(r"\s*(?:,+|(?:\([^\s()]*\)|\(\d+, \w+\)|[^\s,])+?(?:,+|(?<=\)):|(?=\s|$)))")
-"""What stays in one line if it can: up to a blank or a comma, but "(c,l1)" and "(1, p2)" are not
-cut in two, and what they map to may stand below them."""
+"""A unit of wrapping: text up to a space or comma. Tuples such as "(c,l1)" and "(1, p2)" stay
+whole, but a line may break after one that is a map key.
+"""
 
 
 def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
-    """Where each of the lines starts and ends."""
+    """Yield the start and end offset of each wrapped line."""
     start = end = used = 0
     room = columns
     for match in _WORD.finditer(whole):
@@ -218,7 +219,7 @@ def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
 
 
 def word_at(cells: Line, column: int) -> str:
-    """The word that takes this column; "" if there is none."""
+    """Return the word at this column, or "" if there is none."""
     whole = plain(cells)
     at = len(_head(whole, column)) if column >= 0 else -1
     return next((m[0] for m in re.finditer(r"\w+", whole) if m.start() <= at < m.end()), "")
@@ -239,7 +240,7 @@ _MARKED = re.compile(r"\*\*(.+?)\*\*|(?<![\w*])\*(?=\S)(.+?)(?<=\S)\*(?![\w*])|`
 
 
 def prose(paragraph: str) -> Line:
-    """A paragraph in which *words* and `code` are marked as in Markdown."""
+    """Style a paragraph that marks *emphasis* and `code` as in Markdown."""
     cells: list[Cell] = []
     at = 0
     clean = visible(" ".join(paragraph.split()))
@@ -256,10 +257,10 @@ _QUOTED = re.compile(r'("(?:[^"\\]|\\.)*")|([,:]) ')
 
 
 def short(value: object) -> str:
-    """A value in the notation, without the blanks that it can do without."""
+    """Format a value in the notation, without optional spaces."""
     return squeeze(text(value))
 
 
 def squeeze(notation: str) -> str:
-    """A printed value without the blanks that it can do without."""
+    """Remove the optional spaces from a printed value."""
     return _QUOTED.sub(lambda m: m.group(1) or m.group(2), notation)

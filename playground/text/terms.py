@@ -1,4 +1,4 @@
-"""Words of the theory, explained where they appear, each with a scenario that shows it."""
+"""The glossary: technical terms, each with a definition and a scenario that illustrates it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from playground.text.styled_text import LINK, Cell, Line, line, merged
 
 
 class Term(NamedTuple):
-    """`forms` are other words for it, with blanks between them."""
+    """A glossary entry. `forms` lists other forms of the word, separated by spaces."""
 
     meaning: str
     scenario: str
@@ -19,56 +19,56 @@ class Term(NamedTuple):
 
 TERMS = {
     "livelock": Term(
-        "Messages go on for ever, and the goal is never reached: a fair run comes back to where it "
-        "was.",
+        "Nodes keep exchanging messages but never reach the goal: a fair run returns to an "
+        "earlier state.",
         "consensus/px_duel",
     ),
     "blocked": Term(
-        "Nodes wait for something that may never come. Even if nothing else fails from now on, the "
-        "goal is not reached.",
+        "Nodes wait for an event that may never occur. The goal is not reached even if there are "
+        "no further failures.",
         "commit/tpc_block",
     ),
-    "open": Term("The goal is not reached yet, and still can be.", "consensus/px_duel"),
+    "open": Term("The goal is not reached yet, but is still reachable.", "consensus/px_duel"),
     "bivalent": Term(
-        "Two different decisions are still possible, so nobody can have decided yet. Without "
-        "bounds on delays an adversary can keep it so for ever.",
+        "Two different decisions are still reachable, so no node has decided yet. Without "
+        "bounds on delays, an adversary can keep a run bivalent forever.",
         "impossibility/flp_adversary",
         "bivalence valence",
     ),
     "outside": Term(
-        "Something was done that the model excludes, such as forging a message. What it breaks is "
-        "no bug of the protocol.",
+        "The run contains an action that the model excludes, such as a forged message. A "
+        "violation that it causes is not a bug in the protocol.",
         "consensus/px_forge_2a",
     ),
     "violated": Term(
-        "A property that should hold at every moment does not hold any more. It is a bug if the "
-        "model promises it and all its assumptions held.",
+        "A property that should hold in every state is false. This is a bug if the model "
+        "guarantees the property and all its assumptions held.",
         "consensus/px_decide_on_accept",
     ),
     "safety": Term(
-        "Something bad never happens. A finite run can break it, and nothing that comes later "
-        "repairs that.",
+        "Something bad never happens. A violation shows in a finite run, and no later step can "
+        "undo it.",
         "consensus/px_decide_on_accept",
     ),
     "liveness": Term(
-        "Something good happens in the end, such as a decision. It is promised only for runs that"
-        " are fair, or calm for long enough.",
+        "Something good eventually happens, such as a decision. It is guaranteed only in runs "
+        "that are fair, or stable for long enough.",
         "consensus/px_duel_ends",
     ),
     "agreement": Term(
-        "No two nodes decide differently; in a broadcast, all deliver what one delivers. Traitors "
-        "never count, and nodes that crash count only if it is uniform.",
+        "No two nodes decide differently; in a broadcast, all deliver the same messages. "
+        "Byzantine nodes are exempt, and so are crashed nodes unless agreement is uniform.",
         "consensus/px_forge_2a",
     ),
     "quorum": Term(
-        "A set of nodes that is enough to act, such as a majority. Quorums overlap, so a later "
-        "one includes a witness of an earlier one.",
+        "A set of nodes large enough to act, such as a majority. Quorums intersect, so a later "
+        "quorum includes a member of every earlier one.",
         "registers/abd_basic",
         "quorums",
     ),
     "ballot": Term(
-        "One numbered attempt of a leader to get a value chosen. An acceptor that has promised a "
-        "ballot refuses all lower ones.",
+        "A leader's numbered attempt to get a value chosen. An acceptor that has promised a "
+        "ballot rejects all lower ones.",
         "consensus/px_happy",
         "ballots",
     ),
@@ -78,140 +78,140 @@ TERMS = {
         "registers/abd_inversion",
     ),
     "linearizable": Term(
-        "Each operation seems to take effect at one moment between its call and its return. Such "
-        "a register is also called atomic.",
+        "Each operation appears to take effect at one instant between its invocation and its "
+        "response. A linearizable register is also called atomic.",
         "registers/abd_write_back",
         "linearizability",
     ),
     "equivocation": Term(
-        "A traitor sends different nodes messages that contradict each other. They can find out "
-        "only by comparing what they were sent.",
+        "A Byzantine node sends conflicting messages to different nodes. They can detect this "
+        "only by comparing what they received.",
         "byzantine/pbft_equivocate",
         "equivocate equivocates",
     ),
     "consensus": Term(
-        "Nodes propose values, and all correct ones must decide the same one of them. Total-order "
-        "broadcast and replicated logs come down to it.",
+        "Nodes propose values, and all correct nodes must decide the same proposed value. "
+        "Total-order broadcast and replicated logs reduce to consensus.",
         "consensus/px_happy",
     ),
     "validity": Term(
-        "The result must follow from the inputs. In consensus without traitors, the decision is a "
-        "value that somebody proposed.",
+        "The result must follow from the inputs. In consensus without Byzantine faults, the "
+        "decided value is one that some node proposed.",
         "consensus/px_happy",
     ),
     "uniform": Term(
-        "The promise also covers nodes that crash later. Whatever one of them has delivered or "
-        "decided binds all others.",
+        "The guarantee also covers nodes that crash later: what such a node delivered or "
+        "decided binds all other nodes.",
         "broadcast/atm_uniform",
         "uniformity",
     ),
     "asynchronous": Term(
-        "There is no bound on how long a message or a step takes. So nobody can tell a crashed "
-        "node from a slow one.",
+        "There is no bound on how long a message or a step takes, so a crashed node cannot be "
+        "distinguished from a slow one.",
         "detectors/fd_live_not_accurate",
         "asynchrony",
     ),
     "synchronous": Term(
-        "Messages and steps take at most a known time. So nodes can work in rounds, and silence "
-        "is information.",
+        "Messages and steps take at most a known time, so nodes can work in rounds and detect "
+        "that a message is missing.",
         "timing/lockstep_silence",
     ),
     "fair": Term(
-        "A run is fair if nothing that could happen is put off for ever. Goals are judged by such"
-        " runs, as no protocol gets anywhere without its messages.",
+        "A run is fair if no enabled action is postponed forever. Goals are checked on fair "
+        "runs, because no protocol makes progress if its messages never arrive.",
         "consensus/px_duel",
         "fairness",
     ),
     "partition": Term(
-        "Links fail so that some nodes cannot reach the others. To each side the other one looks "
-        "crashed.",
+        "Links fail so that some nodes cannot reach the others. To each side, the other side "
+        "appears to have crashed.",
         "commit/3pc_partition",
         "partitions partitioned",
     ),
     "byzantine": Term(
-        "A faulty node may do anything: lie, keep silent, or collude. Agreement then needs more "
-        "than three times as many nodes as traitors, unless there are signatures and known bounds "
-        "on delays.",
+        "A faulty node may behave arbitrarily: send false messages, stay silent, or collude. "
+        "Tolerating f such nodes takes at least 3f+1 nodes, unless there are signatures and "
+        "known bounds on delays.",
         "synchronous/om1_n4_commander",
     ),
     "certificate": Term(
-        "Matching signed messages from a quorum. It proves to any node what that quorum has said.",
+        "Matching signed messages from a quorum. It proves to any node what that quorum has sent.",
         "byzantine/pbft_prepared_survives",
         "certificates",
     ),
     "digest": Term(
-        "A short fingerprint that stands for a request. The model assumes that nobody can find "
-        "another request with the same one.",
+        "A cryptographic hash that identifies a request. The model assumes that collisions "
+        "cannot be found.",
         "byzantine/pbft_normal",
         "digests",
     ),
     "detector": Term(
-        "A failure detector gives each node hints about who has crashed. Its class says which "
+        "A failure detector gives each node hints about which nodes crashed. Its class says which "
         "mistakes it may make, and for how long.",
         "detectors/fd_oracle",
         "detectors",
     ),
     "omega": Term(
-        "The failure detector that names a leader. It may err for a while, but in the end all "
-        "correct nodes trust the same correct one.",
+        "The failure detector that outputs a leader. It may be wrong for a while, but eventually "
+        "all correct nodes trust the same correct node.",
         "consensus/omega_stabilises",
     ),
     "lease": Term(
-        "A lock that expires unless it is renewed, so that a crashed holder blocks nobody for "
-        "long. It relies on clocks that run at about the same rate.",
+        "A lock that expires unless it is renewed, so a crashed holder cannot block others for "
+        "long. It relies on bounded clock drift.",
         "leases/lease_basic",
         "leases",
     ),
     "fencing": Term(
-        "Each holder of a lock gets a higher number, and sends it with its writes. The storage "
-        "refuses numbers below the highest that it has seen.",
+        "Each new holder of a lock gets a higher token and sends it with its writes. The storage "
+        "rejects tokens below the highest it has seen.",
         "leases/gc_pause",
     ),
     "incarnation": Term(
-        "A number on disk that a node raises at every restart. It tells messages from before a "
-        "crash from those after it.",
+        "A counter on disk that a node increments at every restart. It distinguishes messages "
+        "sent before a crash from those sent after it.",
         "substrate/rt_restart_no_incarnation",
         "incarnations",
     ),
     "causal": Term(
-        "Nobody sees an effect before its cause. Events of which neither could have known the "
-        "other may be seen in any order.",
+        "No node observes an effect before its cause. Concurrent events may be observed in any "
+        "order.",
         "available/cs_lost_ring",
         "causally",
     ),
     "sequential": Term(
-        "Under sequential consistency all operations fit one order that keeps the order of each "
-        "client. Unlike linearizability it may ignore real time.",
+        "Under sequential consistency, all operations fit one total order that preserves each "
+        "client's order. Unlike linearizability, it may ignore real time.",
         "available/cs_not_sequential",
         "sequentially",
     ),
     "eventual": Term(
-        "Under eventual consistency replicas become equal once updates stop and messages get "
-        "through. Until then reads may be stale or out of order.",
+        "Under eventual consistency, replicas converge once updates stop and messages are "
+        "delivered. Until then, reads may be stale or out of order.",
         "available/cs_eventual",
     ),
     "fifo": Term(
-        "First in, first out: the messages of one sender arrive in the order in which it sent "
-        "them. Nothing is promised about those of different senders.",
+        "First in, first out: messages from one sender arrive in the order they were sent. "
+        "Messages from different senders may arrive in any order.",
         "coordination/cl_non_fifo",
     ),
     "deadlock": Term(
-        "Each of several nodes waits for another of them. Nobody has failed, and yet nobody can "
-        "go on.",
+        "Several nodes wait for each other in a cycle. No node has failed, yet none can make "
+        "progress.",
         "substrate/ring_deadlock",
         "deadlocked",
     ),
 }
 
 FORMS = {form: word for word, term in TERMS.items() for form in (word, *term.forms.split())}
-"""The term that each word stands for."""
+"""Maps each form of a word to its glossary term."""
 
 EVERYDAY = {"open", "outside", "violated", "fair"}
-"""In a narration these are more often plain English."""
+"""Terms that are not linked in narration, where they usually have their everyday meaning."""
 
 
 def term_of(word: str) -> str:
-    """The term that a word is a form of; "" if there is none."""
+    """Return the glossary term for a word, or "" if there is none."""
     return FORMS.get(word.strip().lower(), "")
 
 
@@ -220,7 +220,7 @@ def explained(term: str) -> Line:
 
 
 def linked(paragraphs: Iterable[Line]) -> list[Line]:
-    """The same paragraphs, with each term underlined where it first appears."""
+    """Mark the first occurrence of each glossary term as a link."""
     seen = {"", *EVERYDAY}
 
     def parts(text: str, tag: str) -> Iterator[Cell]:
@@ -233,5 +233,5 @@ def linked(paragraphs: Iterable[Line]) -> list[Line]:
 
 
 def links(lines: Iterable[Line]) -> list[str]:
-    """The terms that are underlined in these lines."""
+    """Return the terms that are linked in these lines."""
     return [term_of(text) for each in lines for text, tag in each if tag.startswith(LINK)]

@@ -1,4 +1,4 @@
-"""Writes files without losing what was there."""
+"""Writes files without losing existing content."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""What `playground new` makes its files of.  They are real and tested, so they can't grow stale."""
+"""The templates of `playground new`. They are real, tested modules, so they can't go stale."""

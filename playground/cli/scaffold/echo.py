@@ -1,11 +1,11 @@
-"""Echo: a server sends back what it is asked, however many messages get lost.
+"""Echo: request and reply over lossy links, with retransmission.
 
-Promise  The client gets an answer to its question, and it is the question itself.
+Promise  The client eventually receives a reply, and the reply repeats its request.
 Model    Asynchronous.  Messages are lost, duplicated and reordered, but never corrupted or forged.
          Nodes don't crash.
-Why      The client asks again till it hears something, and the server answers as often as asked.
+Why      The client retransmits until it receives a reply, and the server answers every request.
 Cost     2 messages and 2 delays, without failures.
-Source   Replace it by the paper that yours comes from.
+Source   Cite your protocol's paper here.
 """
 
 from playground.protocol import (
@@ -31,7 +31,7 @@ from playground.protocol.display import Pane, label_as
 
 
 class Wonder(Input):
-    """Somebody wants to know."""
+    """The application submits a request."""
 
     text: str
 
@@ -45,7 +45,7 @@ class Answer(Message):
 
 
 class Again(Timer):
-    """No answer yet."""
+    """The retransmission timeout."""
 
 
 class Answered(Decision):
@@ -59,7 +59,7 @@ class Client(Role):
 
     @upon(Wonder)
     def ask(self, text: str) -> None:
-        """One question at a time."""
+        """Send the request and start the timer. A client accepts only one request."""
         if self.question is not None:
             return
         self.question = text
@@ -68,7 +68,7 @@ class Client(Role):
 
     @upon(Again)
     def ask_again(self) -> None:
-        """The question may be lost, or the answer."""
+        """Retransmit, because the request or its reply may have been lost."""
         if self.question is None or self.answer is not None:
             return
         self.set_timer(Again())
@@ -76,7 +76,7 @@ class Client(Role):
 
     @upon(Answer)
     def learn(self, src: Pid, text: str) -> None:
-        """The first answer counts; the others are copies, or answers to a repeated question."""
+        """Output the first reply and ignore duplicates."""
         if self.answer is not None:
             return
         self.answer = text
@@ -93,7 +93,7 @@ class Client(Role):
 class Server(Role):
     @upon(Question)
     def reply(self, src: Pid, text: str) -> None:
-        """It remembers nothing, so it answers each copy of a question."""
+        """Reply to every request, including duplicates. The server is stateless."""
         self.send(Answer(text), to=src)
 
 
@@ -101,7 +101,7 @@ label_as(Answer, "echoes {text}")  # in the queue and the diagram; optional
 
 
 def setup(clients: int = 1) -> Nodes:
-    """Clients c1, c2, ... and a server s."""
+    """Create clients c1, c2, ... and a server s."""
     if clients < 1:
         raise ValueError("at least one client is needed")
     return [*(Client(pid, "s") for pid in pids("c", clients)), Server("s")]
@@ -112,7 +112,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """What is asked if nobody says otherwise."""
+    """Return the default inputs: one request per client."""
     return [(node.pid, Wonder(f"hello {node.pid}")) for node in nodes if isinstance(node, Client)]
 
 
@@ -120,15 +120,15 @@ questions = inputs(Wonder)
 answers = outputs(Answered)
 
 
-@always(sees=[questions, answers])
+@always(sees=[questions, answers], label="Validity")
 def right(system: System) -> Verdict:
-    """Nobody gets an answer to what it has not asked."""
+    """A client outputs only a reply that matches its own request."""
     asked = {(pid, wonder.text) for pid, wonder in system.seen(questions)}
     return all((pid, answered.text) in asked for pid, answered in system.seen(answers))
 
 
-@eventually(sees=[questions, answers])
+@eventually(sees=[questions, answers], label="Termination")
 def answered(system: System) -> Verdict:
-    """Whoever has asked has got an answer."""
+    """Every client that submitted a request receives a reply."""
     asked = {pid for pid, _ in system.seen(questions)}
     return bool(asked) and asked <= {pid for pid, _ in system.seen(answers)}

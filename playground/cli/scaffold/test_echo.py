@@ -1,4 +1,4 @@
-"""Facts about Echo.  Run them with `python -m pytest`."""
+"""Tests of Echo. Run them with `python -m pytest`."""
 
 from __future__ import annotations
 

@@ -47,7 +47,7 @@ class Task(NamedTuple):
 
 
 class Workers(NamedTuple):
-    """`submit` takes the number of a batch, and the seconds and steps that are left."""
+    """A pool of workers. `submit` takes a batch number and the remaining seconds and steps."""
 
     size: int
     submit: Callable[[int, float, float], Task]
@@ -88,7 +88,7 @@ def on_cluster(sent: bytes, cluster: Cluster) -> Workers:
 
 
 def run_batch(sent: bytes, number: int, seconds: float, steps: float) -> bytes:
-    """The entry point of a worker."""
+    """Run one batch on a worker and return its pickled Tally."""
     deadline, tally = monotonic() + seconds, Tally()
 
     def poll() -> None:

@@ -24,7 +24,7 @@ from playground.session_search.fuzz.planning import Scope, faults
 from playground.session_search.fuzz.result import FuzzResult, Reason
 
 PAUSE = 0.01
-"""Seconds between two looks at the workers."""
+"""The polling interval for workers, in seconds."""
 
 GRACE = 1.0
 """Seconds that workers get after the deadline to report their last batch."""
@@ -32,7 +32,7 @@ GRACE = 1.0
 
 @dataclass(frozen=True)
 class Budget:
-    """When to stop, and where to run.  Shrinking a failure takes extra time."""
+    """The time, steps and processes that fuzzing may use. Shrinking a failure takes extra time."""
 
     seconds: float = 20
     steps: float = inf
@@ -42,7 +42,7 @@ class Budget:
 
 
 class FuzzProgress(NamedTuple):
-    """`shrinking` is the length of the failing run, once there is one."""
+    """A progress update. `shrinking` is the length of the failing run, once there is one."""
 
     effort: Effort
     seconds: float
@@ -116,8 +116,12 @@ class _Campaign:
         return self._budget.clock() - self._began
 
     def run(self) -> None:
-        """A stall or a rare exception is often a symptom of a safety bug, whose counterexample says
-        more.  So only a safety violation, or an exception in the first batch, ends the search."""
+        """Run batches until a safety violation, an exception in the first batch, or the budget's
+        end.
+
+        A stall or a rare exception is often a symptom of a safety bug, whose counterexample is more
+        useful.
+        """
         with (
             suppress(KeyboardInterrupt, Stopped),
             reached(self._budget.cluster, "", False) as cluster,

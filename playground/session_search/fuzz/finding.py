@@ -22,7 +22,7 @@ from playground.session_search.fuzz.liveness import is_dead_end, live_run
 from playground.text.english import listed
 
 SHRINK_STEPS = 300_000
-"""Steps after which shrinking settles for what it has."""
+"""The step budget for shrinking a failure."""
 
 
 @dataclass(frozen=True)
@@ -51,12 +51,12 @@ class Finding:
 
     def assessment(self) -> str:
         if self.blame.left:
-            return f"The run leaves the model: {', '.join(self.blame.left)}."
+            return f"The run is outside the model: {', '.join(self.blame.left)}."
         if not self.blame.bug:
-            return "Not a bug: this model does not promise it."
+            return "Not a bug: this model does not guarantee the property."
         if self.kind == "no_progress":
             return "The run is inside the model. This is likely a bug, but not a proven dead end."
-        return "The run is inside the model of this property, so this is a bug."
+        return "The property's assumptions hold in this run, so this is a bug."
 
     def hints(self) -> list[str]:
         """Return what an author can do if the protocol was never meant to handle this run."""
@@ -80,7 +80,7 @@ def scratch(session: Session) -> Session:
 
 
 def stalls_live(session: Session, stall: Stall) -> bool:
-    """Does the live schedule miss the goal too?"""
+    """Check whether the live schedule also misses the goal."""
     session = scratch(session)
     follow(session, stall.faulty)
     return live_run(session, stall) is not None
@@ -89,7 +89,9 @@ def stalls_live(session: Session, stall: Stall) -> bool:
 def confirmed(
     session: Session, fuzzer: Fuzzer, failure: Failure, progress: Callable[[int], None]
 ) -> Finding:
-    """Raises Raised, with the shortened run, if the failure is an exception in a handler."""
+    """Shrink a failure and confirm it by replay. For an exception in a handler, raise Raised with
+    the shrunk run.
+    """
     shrinker, runner = Shrinker(fuzzer, failure), fuzzer.runner
     runner.steps, runner.poll = 0, lambda: None
     shortest, minimal = shrinker.failing(failure.actions), False
@@ -127,7 +129,9 @@ def _violation(session: Session, name: str, actions: tuple[Action, ...], minimal
     steps = follow(session, actions)
     broken = next((b for b in session.state.broken if b.property == name), None)
     if broken is None:
-        raise SearchError(f"{name} broke in a run but not in its replay; is it deterministic?")
+        raise SearchError(
+            f"{name} was violated in a run but not in its replay; is it deterministic?"
+        )
     violated = session.protocol.property(name)
     trace, sentences = tuple(lines(session, steps)), tuple(told(session, steps))
     cause = blame(session.state, violated, broken)

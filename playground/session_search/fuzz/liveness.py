@@ -27,7 +27,7 @@ class Line(NamedTuple):
 
 
 class LiveRun(NamedTuple):
-    """`steps` counts those since the goal last held."""
+    """A live run that missed its goal. `steps` counts the steps since the goal last held."""
 
     lines: list[Line]
     steps: int
@@ -77,7 +77,7 @@ def _settle(session: Session, goal: Property) -> tuple[int, bool]:
 
 
 def is_dead_end(world: World, goal: Property) -> bool:
-    """Does an exhaustive search show that no order of messages and timers reaches the goal?"""
+    """Check by exhaustive search that no order of messages and timers reaches the goal."""
     never = Property(goal.name, "always", lambda system: not goal(system), sees=goal.sees)
     model = world.rules.model
     # Unlimited duplicates only add runs, and they make retransmissions finite.

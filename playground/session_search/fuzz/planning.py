@@ -57,7 +57,7 @@ def plan(session: Session, scope: Scope) -> Plan:
     def forgeries(corrupt: frozenset[Pid]) -> Sequence[Envelope]:
         listed = forgeable(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
         derived = unlisted(session, corrupt, listed)
-        # The author's lies are the sharper ones, so they are repeated to get most of the draws.
+        # The listed forgeries are more targeted, so they are repeated to get most of the draws.
         return listed * (1 + 3 * len(derived) // max(len(listed), 1)) + derived
 
     # Unlike a search, a run can compare histories step by step, which `narrowed` would refuse.
@@ -82,7 +82,7 @@ def _properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
 
 
 def _stays_reached(goal: Property) -> Property:
-    """A lasting goal that is lost again counts as a safety violation, as it does in a session."""
+    """Return a safety property that a lasting goal stays reached, as a session requires."""
 
     def check(before: System, after: System) -> bool:
         return bool(goal(after) or not goal(before))

@@ -23,13 +23,13 @@ _REACHED = 'run.verdicts[{name!r}] == "reached"'
 
 @dataclass(frozen=True)
 class FuzzResult:
-    """What the fuzzer tried and found.
+    """The result of a fuzzing campaign.
 
-    session  where the runs began
+    session  the state from which the runs began
     stopped  why it stopped without a violation
-    seconds  until then, or until the violation was found
-    faults   the kinds that the model allows
-    checked  names of properties; `workload_goals` only in runs without further inputs
+    seconds  the time until it stopped or found the violation
+    faults   the kinds of fault that the model allows
+    checked  the properties checked; `workload_goals` only in runs without further inputs
     """
 
     session: Session
@@ -121,7 +121,7 @@ class FuzzResult:
         """Write the counterexample as a pytest test (.py) or as a scenario.  Raises BadInput."""
         found, path = self.violation, Path(path)
         if found is None:
-            raise BadInput("the fuzzer has found no run to save")
+            raise BadInput("the fuzzer found no run to save")
         name = found.property.name
         if path.suffix.lower() == ".py":
             trace, claim = found.trace, NO_BUG if found.blame.bug else HOLDS
@@ -131,7 +131,7 @@ class FuzzResult:
                 regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
             )
             return
-        title = f"How {name} of {self.session.protocol.name} breaks"
+        title = f"How {name} of {self.session.protocol.name} is violated"
         scenario = as_scenario(found.session, title, f"Found by fuzzing: {found.headline()}")
         before = script(self.session)
         scenario.step = [ScenarioStep(do=before)] if before or not found.trace else []

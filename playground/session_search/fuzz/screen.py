@@ -26,7 +26,7 @@ def fuzz_report(
     asks: tuple[Ask, ...],
     progress: Callable[[Progress], None],
 ) -> SearchReport:
-    """`asks` are the inputs that a script has yet to give."""
+    """Fuzz a session and describe the result. `asks` are the script's remaining inputs."""
     limits = usual(session, request) | request.given
     unused = not asks and not session.state.asks
     scope = Scope(None if unused else asks, True, tuple(request.what.split()), limits["seed"] or 0)
