@@ -32,7 +32,7 @@ def command(file: Files) -> int:
         except BadInput as bad:
             status = error(str(bad), 2)
         else:
-            say(f"{name}: valid")
+            say(f"{name}: fine")
     return status
 
 

@@ -114,9 +114,9 @@ def must_be_known(name: str) -> None:
 
 def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
     if courses.exists(name):
-        from playground.cli import course
+        from playground.cli.course_text import print_course
 
-        return course.tell(name)
+        return print_course(name)
     if until is not None and not scenarios.exists(name):
         raise BadInput("--until needs a terminal or a scenario")
     if comparisons.exists(name):

@@ -14,6 +14,7 @@ from playground.session.events import StepRecord
 from playground.session.state import cost
 from playground.text.english import listed, sentence
 from playground.text.markdown import paragraphs
+from playground.text.property_names import labelled
 from playground.text.styled_text import plain
 from playground.views.narration import narrate
 from playground.views.picture_export import captioned
@@ -93,15 +94,16 @@ class PlaybackPrinter:
 
     def _summary(self) -> Iterable[str]:
         session = self._playback.session
+        titles = {p.name: labelled(p.name, p.label) for p in session.properties}
         words: dict[str, list[str]] = {}
         for name, word in session.verdicts().items():
-            words.setdefault(word, []).append(name)
+            words.setdefault(word, []).append(titles[name])
         for said, names in words.items():
             if said != "violated":
                 yield f"{said.capitalize()}: {listed(names)}."
         for row in property_rows(session, session.verdicts()):
             if row.word == "violated":
-                yield f"Violated: {row.name}, {judged(row)}."
+                yield f"Violated: {titles[row.name]}, {judged(row)}."
         left = session.outside()
         yield f"Outside the model: {listed(left)}." if left else "All assumptions hold."
         yield costs(cost(session.state))

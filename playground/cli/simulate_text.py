@@ -10,6 +10,7 @@ from playground.protocol.measures import Number
 from playground.simulation.simulate import BrokenInRun, Plan, Summary
 from playground.simulation.spread import histogram, spread
 from playground.text.english import listed
+from playground.text.property_names import labelled
 
 WORDS = ("holds", "violated", "reached", "blocked", "livelock", "open")
 NUMBERS = ("min", "median", "max")
@@ -35,7 +36,10 @@ def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     verdicts = [summary.verdicts() for summary in summaries.values()]
     table(
         ["property", *summaries],
-        [[name, *(_counted(each[name]) for each in verdicts)] for name in verdicts[0]],
+        [
+            [_title(first, name), *(_counted(each[name]) for each in verdicts)]
+            for name in verdicts[0]
+        ],
     )
     say()
     names = dict.fromkeys([*first.outcomes[0].measures, "messages", "delays", "disk_writes"])
@@ -46,6 +50,10 @@ def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
             say()
             say(f"With {setup}:", "bold")
             _tell_how_often(summary, [v for v in summary.violations if v.property == name])
+
+
+def _title(summary: Summary, name: str) -> str:
+    return labelled(name, summary.labels.get(name, ""))
 
 
 def _counted(verdicts: Mapping[str, int]) -> str:
@@ -101,7 +109,7 @@ def _tell(plan: Plan, summary: Summary) -> None:
 
 
 def _tell_verdicts(summary: Summary) -> None:
-    verdicts = summary.verdicts()
+    verdicts = {_title(summary, name): counts for name, counts in summary.verdicts().items()}
     if not verdicts:
         say("The protocol has no properties to check.", "warn")
         return
@@ -164,13 +172,13 @@ def _tell_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
 def _tell_how_often(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
     """Print how often a property was violated. Return the first bug, or else the first case."""
     first = min(violations, key=lambda v: not v.blame.bug)
-    runs = len(summary.outcomes)
+    runs, title = len(summary.outcomes), _title(summary, first.property)
     if runs > 1:
         bugs = sum(v.blame.bug for v in violations)
-        often = f"{first.property} was violated in {len(violations)} of {runs} runs"
+        often = f"{title} was violated in {len(violations)} of {runs} runs"
         say(f"{often}, in {bugs} of them inside its model.", "bad" if bugs else "warn")
     else:
-        say(f"{first.property} was violated.", "bad" if first.blame.bug else "warn")
+        say(f"{title} was violated.", "bad" if first.blame.bug else "warn")
     say(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
     return first
 

@@ -68,6 +68,7 @@ class PropertyPage:
     kind: str
     doc: str
     needs: list[Assumption]
+    label: str
 
 
 @dataclass(frozen=True)
@@ -128,7 +129,7 @@ def page(protocol: ProtocolFile) -> ProtocolPage:
         events=[_kind(e, senders) for e in _in_order(protocol)],
         roles=[_role(protocol, role) for role in roles],
         properties=[
-            PropertyPage(p.name, list(p.ids), p.kind, p.doc, sorted(p.needs))
+            PropertyPage(p.name, list(p.ids), p.kind, p.doc, sorted(p.needs), p.label)
             for p in protocol.properties
         ],
         setup=_parameters(protocol),

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from playground.explain.page import EventPage, PropertyPage, ProtocolPage, RolePage, model_sentences
 from playground.protocol.model import EVERYTHING, TRUST, Model
+from playground.text.property_names import distinct_label
 
 
 def markdown(page: ProtocolPage) -> str:
@@ -133,7 +134,9 @@ data. Further assumptions are listed. Goals (*eventually*) need all of the model
 def _properties(page: ProtocolPage) -> Iterator[str]:
     lines = []
     for p in page.properties:
-        ids = f" ({', '.join(p.ids)})" if p.ids else ""
+        label = distinct_label(p.name, p.label)
+        aliases = _escaped(", ".join(dict.fromkeys([label, *p.ids] if label else p.ids)))
+        ids = f" ({aliases})" if aliases else ""
         needs = _needs(p, page.model)
         lines.append(f"- **{p.name}**{ids}, {_WHEN[p.kind]}: {_folded(p.doc)}{needs}")
     if lines:

@@ -331,7 +331,7 @@ def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
 
 
 def _natural(deed: SessionAction) -> bool:
-    """Check whether an action is a schedule's or a user's, and neither a fault nor a random choice."""
+    """Check whether an action is ordinary progress, rather than a fault or a random choice."""
     if is_choice(deed):
         return False
     if isinstance(deed, MessageAction):

@@ -118,6 +118,7 @@ class SearchOutcome:
             "violation": broken
             and {
                 "property": broken.property.name,
+                "label": broken.property.label,
                 "why": broken.why(),
                 "bug": self.bug,
                 "minimal": broken.minimal,
@@ -138,7 +139,8 @@ class SearchOutcome:
 
 
 def _given_up(broken: Violation) -> dict[str, Any]:
-    return {"property": broken.property.name, "why": broken.why(), "steps": len(broken.trace)}
+    p = broken.property
+    return {"property": p.name, "label": p.label, "why": broken.why(), "steps": len(broken.trace)}
 
 
 def hunt(

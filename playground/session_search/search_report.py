@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from playground.core import Ask
 from playground.protocol import Property
 from playground.protocol.showpieces import Showpiece
-from playground.search.result import LOST, Bound, Progress, Result, Violation
+from playground.search.result import Bound, Progress, Result, Violation
 from playground.search.valency import Valence
 from playground.session.branch import Branch
 from playground.session.session import Session
@@ -22,6 +22,7 @@ from playground.session_search.search_request import (
     usual,
 )
 from playground.text.errors import BadInput
+from playground.text.property_names import labelled
 from playground.text.styled_text import short
 
 MINIMAL = {
@@ -113,10 +114,9 @@ def _steps(number: int) -> str:
 
 
 def _breaks(broken: Violation, steps: int) -> str:
-    name, why = broken.property.name, broken.why()
-    if broken.property.kind == "eventually" and broken.verdict != LOST:
-        return f"{name} may never be reached after {_steps(steps)}: {why}."
-    return f"{name} is violated after {_steps(steps)}: {why}."
+    p = broken.property
+    verdict = broken.phrase().removeprefix(f"{p.name} ")
+    return f"{labelled(p.name, p.label, f'{verdict} after {_steps(steps)}')}: {broken.why()}."
 
 
 def _reached(wanted: Property, steps: int) -> str:

@@ -84,6 +84,7 @@ class Summary:
 
     seed: int
     outcomes: list[Outcome]
+    labels: Mapping[str, str] = Map()  # by property name
 
     @property
     def violations(self) -> list[BrokenInRun]:
@@ -132,7 +133,13 @@ class Summary:
             "verdicts": self.verdicts(),
             "cost": self.cost(),
             "violations": [
-                {"seed": v.seed, "property": v.property, "outside": v.outside, "trace": v.trace}
+                {
+                    "seed": v.seed,
+                    "property": v.property,
+                    "label": self.labels.get(v.property, ""),
+                    "outside": v.outside,
+                    "trace": v.trace,
+                }
                 for v in self.violations
             ],
             **more,
@@ -147,7 +154,7 @@ def simulate(
     for i in range(runs):
         outcomes.append(run(plan, seed + i))
         heard(outcomes[-1])
-    return Summary(seed, outcomes)
+    return Summary(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
 
 
 def run(plan: Plan, seed: int = 0) -> Outcome:

@@ -36,7 +36,7 @@ def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> No
     [
         ('play = "px_dule"', "c.toml:4:1: unknown scenario 'px_dule'; did you mean px_duel?"),
         ('text = "Hello"', "c.toml:2:1: a page of text needs a title"),
-        ('title = "Hello"', "c.toml:2:1: a part either plays something or has a text"),
+        ('title = "Hello"', "c.toml:2:1: a part needs exactly one of play and text"),
     ],
 )
 def test_what_is_wrong_in_a_course_is_told_with_its_place(

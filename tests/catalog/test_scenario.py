@@ -125,7 +125,7 @@ BAD = [
     (DUEL.replace("seeds ", "seds "), "unknown key 'seds'; did you mean seeds?", 3),
     (DUEL.replace("proposers = 2", "propsers = 2"), "did you mean proposers?", 6),
     (DUEL.replace("proposers = 2", 'proposers = "two"'), "two is not an integer", 6),
-    (DUEL.replace('"lossy"', '"losy"'), "'losy' is not possible here; did you mean lossy?", 10),
+    (DUEL.replace('"lossy"', '"losy"'), "'losy' is not allowed here; did you mean lossy?", 10),
     (DUEL.replace("crashes = 1", "crashes = -1"), "model.crashes", 11),
     (DUEL.replace("crashes = 1", "crashs = 1"), "did you mean crashes?", 11),
     (DUEL.replace("ask p1", "ask p7"), "unknown node 'p7'", 15),

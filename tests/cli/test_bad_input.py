@@ -43,7 +43,7 @@ def refused(ran: Ran) -> str:
         ("explain consensus", "consensus is a family, not a protocol"),
         ("help play", "try playground play --help"),
         ("explain paxos synod", "unexpected argument synod"),
-        ("open 2pc", "nothing is called '2pc'; try commit/"),
+        ("open 2pc", "unknown scenario or protocol '2pc'; try commit/"),
         ("play consensus/paxos", "consensus/paxos is a protocol, not a scenario"),
         ("play paxos", "paxos is a protocol, not a scenario"),
         ("play cap_tour", "try playground compare cap_tour"),
@@ -79,11 +79,11 @@ def refused(ran: Ran) -> str:
         ("export px_happy", "missing option '--to'"),
         ("new protcol x", "did you mean protocol?"),
         ("new protocol My-Ring", "use a-z, 0-9 and _, as in my_ring"),
-        ("new protocol random", "a name that Python uses itself"),
-        ("new protocol class", "a name that Python uses itself"),
+        ("new protocol random", "is reserved by Python"),
+        ("new protocol class", "is reserved by Python"),
         ("new protocol textual", "'textual' is the name of an installed package"),
         ("new scenario no/such/folder/x", "there is no folder no/such/folder"),
-        ("lits", "there is no command 'lits'; did you mean list?"),
+        ("lits", "unknown command 'lits'; did you mean list?"),
         ("--resum", "no such option: --resum"),
     ],
 )
@@ -100,7 +100,7 @@ def test_a_slip_is_told_with_the_nearest_right_thing(cli: Cli, arguments: str, w
         ("p1 Propsoe value=A", "did you mean Propose?"),
         ("p1 Propose vlaue=A", "did you mean value?"),
         ("p1 Propose value=(1, 2)", "(1, 2) is not a string"),
-        ("p1", "say who and what"),
+        ("p1", "expected a node and an event"),
         ("p1 Propose value=" + 1000 * "(", "nested more than 50 levels deep"),
     ],
 )
@@ -180,7 +180,7 @@ def test_a_name_that_could_be_a_file_leads_there(
     assert "did you mean ./my_echo.py?" in refused(cli("simulate", "my_echo"))
     assert "my_echo.py is a protocol, not a scenario" in refused(cli("play", "my_echo.py"))
     Path("notes.txt").write_text("")
-    assert "whose file name would end in .toml" in refused(cli("play", "notes.txt"))
+    assert "the file name should end in .toml" in refused(cli("play", "notes.txt"))
 
 
 def test_check_knows_comparisons_by_name_and_by_their_lanes(cli: Cli, tmp_path: Path) -> None:

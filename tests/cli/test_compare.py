@@ -81,7 +81,7 @@ def test_two_protocols_are_compared_by_lines_of_a_file(cli: Cli, tmp_path: Path)
         (("paxos", "paxso", "--script", "px_duel"), "did you mean paxos?"),
         (("cap_tuor",), "did you mean cap_tour?"),
         (("paxos", "om"), "try playground compare paxos om --script px_happy"),
-        ((), "name a comparison, as in playground compare cap_tour"),
+        ((), "missing comparison name; try playground compare cap_tour"),
     ],
 )
 def test_bad_input_is_one_sentence_and_status_2(

@@ -142,8 +142,11 @@ def test_a_property_that_breaks_for_want_of_an_assumption_is_a_lesson(cli: Cli) 
     assert ran.status == 0
     assert {v["property"] for v in ran.json["violations"]} == {"agreement"}
     told = cli(*lossy).out
-    assert "It is not promised in this model: it needs reliable links and synchrony." in told
-    assert told.endswith("No property broke inside its model.\n")
+    assert (
+        "This model does not guarantee the property, which needs reliable links and synchrony."
+        in told
+    )
+    assert told.endswith("No property was violated while its assumptions held.\n")
 
 
 def test_asks_are_lines_of_the_notation(cli: Cli) -> None:

@@ -40,11 +40,11 @@ def test_a_search_solves_each_challenge_in_as_many_moves_as_its_par(cli: Cli) ->
         ([*BEGIN, "deliver Request p2>p1", *WIN, "finish"], ""),
         (BEGIN, "the goal is not reached: mutual_exclusion is violated"),
         (WIN, "it can't be replayed: no Request p1>p2 is in flight; nothing is in flight"),
-        ([*BEGIN[::-1], *WIN], "it does not begin as the challenge does"),
+        ([*BEGIN[::-1], *WIN], "it does not start from the challenge's initial state"),
         ([*BEGIN, "forge Reply p2>p1 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
         ([*BEGIN, "edit m2 time=1", *WIN], "it uses 2 forgeries, and the limit is 1"),
         ([*BEGIN, "crash p2", "recover p2", *WIN], "not allowed: crash p2"),
-        ([*BEGIN, "ask p2 Leave", *WIN], "nobody may be asked anything else"),
+        ([*BEGIN, "ask p2 Leave", *WIN], "additional inputs are not allowed"),
     ],
 )
 def test_a_solution_is_replayed_and_must_keep_to_the_rules(lines, why):
@@ -121,7 +121,7 @@ def task(challenge, goal):
 @pytest.mark.parametrize(
     ("budget", "strategy", "why"),
     [
-        (0, "turncoat", "a strategy's lies count as forgeries: it uses 1, and the limit is 0"),
+        (0, "turncoat", "its strategies forge 1 of their messages, and the limit is 0"),
         (1, "turncoat", ""),
         (0, "silent", ""),
     ],

@@ -43,7 +43,7 @@ def test_a_linearizable_history_gives_0_and_says_so_in_words(cli: Cli, fine: Pat
     assert (ran.status, ran.err) == (0, "")
     first, second = ran.out.splitlines()
     assert first == (
-        f"{fine}: 5 operations of 4 processes; the model is register, guessed from its operations."
+        f"{fine}: 5 operations of 4 processes; the model is register, inferred from its operations."
     )
     assert second.startswith("Linearizable (")
 
@@ -150,7 +150,7 @@ def test_a_long_history_is_drawn_in_part(cli: Cli, tmp_path: Path) -> None:
     file.write_text("".join(steps) + "1 :invoke :read nil\n1 :ok :read 3\n", encoding="utf-8")
     ran = cli("lincheck", file)
     assert len(ran.out.splitlines()) < 40
-    assert ran.out.splitlines()[-1] == "77 operations before or beside these are not drawn."
+    assert ran.out.splitlines()[-1] == "Not drawn: 77 earlier or concurrent operations."
 
 
 def test_escape_codes_in_values_are_shown_and_not_obeyed(cli: Cli, tmp_path: Path) -> None:

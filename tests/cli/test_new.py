@@ -22,7 +22,7 @@ def test_a_protocol_can_be_simulated_and_explained(cli: Cli, folder: Path) -> No
     assert sorted(path.name for path in folder.iterdir()) == ["my_ring.py", "test_my_ring.py"]
     ran = cli("simulate", "./my_ring.py", "--runs", "5", "--schedule", "random", "--loss", "0.3")
     assert (ran.status, ran.err) == (0, "")
-    assert "# My ring: a server sends back" in cli("explain", "my_ring.py").out
+    assert "# My ring: request and reply" in cli("explain", "my_ring.py").out
     assert "echo" not in (folder / "my_ring.py").read_text().lower()
 
 

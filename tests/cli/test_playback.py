@@ -84,7 +84,7 @@ def test_a_broken_property_is_told_where_it_breaks(cli: Cli, tmp_path: Path) -> 
     out = cli("play", path).out
     assert "Property validity is violated: " in out
     assert "This is outside the model: forged Decide." in out
-    assert "Nothing was expected." in out
+    assert "There were no expectations to check." in out
 
 
 def test_a_protocol_without_a_script_is_told_by_its_workload(cli: Cli) -> None:

@@ -45,7 +45,7 @@ def test_a_fast_search_tells_the_odds_that_it_missed_something(cli: Cli) -> None
     ran = cli("search", *SMALL, "--fast", "--json")
     assert (ran.json["states"], ran.json["verdict"]) == (exact["states"], "complete")
     assert "odds_of_a_miss" not in exact and 0 < ran.json["odds_of_a_miss"] < 1e-9
-    assert "the odds that one was missed are" in cli("search", *SMALL, "--fast").out
+    assert "the odds of a missed state:" in cli("search", *SMALL, "--fast").out
     rounds = cli("search", "synchronous/flood_set", "--fast")
     assert "The fast search can't handle rounds" in rounds.out
 
@@ -175,13 +175,13 @@ def test_a_scenario_is_searched_from_its_set_up_with_what_it_asks(cli: Cli) -> N
         (["consensus/paxos", "--timers", "few"], "--timers should be a number or any"),
         (["consensus/paxos", "--corrupt", "9"], "there are only 5 nodes, and not 9 traitors"),
         (["consensus/paxos", "--corrupt", "p1,p9"], "unknown node 'p9'"),
-        (["consensus/paxos", "--horizon", "soon"], "--horizon should be an amount of time"),
-        (["leases/lease_service", "--grain", "0"], "--grain should be an amount of time"),
+        (["consensus/paxos", "--horizon", "soon"], "--horizon should be a duration"),
+        (["leases/lease_service", "--grain", "0"], "--grain should be a positive duration"),
         (["leases/lease_service", "--drifts", "1"], "no clock may drift in this model"),
         (["consensus/paxos", "--auth", "seal"], "--auth should be one of none, channel, mac, sig"),
         (["px_happy", "--auth", "sig"], "leave out --auth"),
         (["consensus/paxos", "--until", "2"], "is a protocol and has no steps"),
-        (["paxos", "--property", "decided", "--walks", "5"], "walks can't tell that a goal is"),
+        (["paxos", "--property", "decided", "--walks", "5"], "walks can't show that a goal is"),
         (["px_happy", "--until", "99"], "has only"),
         (["px_happy", "--set", "n=3"], "leave out --set"),
         (["consensus/paxos", "--time", "nan"], "--time should be a number of seconds"),
@@ -305,7 +305,7 @@ def test_a_field_that_could_change_is_named(cli: Cli, tmp_path: Path) -> None:
     ("offer", "sentence"),
     [
         ("iter(lambda: ('a', 'b', Hello(7)), None)", "offers more than 100,000 forgeries"),
-        ("[('a', 'b')]", "offers ('a', 'b') as a forgery, and not a (sender, receiver, message)"),
+        ("[('a', 'b')]", "offers ('a', 'b') as a forgery; expected (sender, receiver, message)"),
         ("[('a', 'z', Hello(7))]", "as a forgery: unknown node 'z'"),
         ("1 // 0", "chance.py raised ZeroDivisionError"),
     ],
@@ -367,7 +367,7 @@ def test_ctrl_c_tells_what_was_covered() -> None:
     out, err = running.communicate(timeout=30)
     assert running.returncode == 130
     if out:  # it had begun by then
-        assert "it was interrupted, with" in out and "Nothing broke in what was seen." in out
+        assert "it was interrupted, with" in out and "No violation in the explored states." in out
     assert "Traceback" not in err
 
 
@@ -400,7 +400,7 @@ def test_it_starts_as_fast_as_a_list() -> None:
 @pytest.mark.parametrize("option", [("--symmetry", "Acceptor"), ("--fast",)])
 def test_walks_refuse_what_they_have_no_use_for(cli: Cli, option: tuple[str, ...]) -> None:
     ran = cli("search", "paxos", "--walks", "5", *option)
-    assert ran.status == 2 and "does not go with random walks" in ran.err
+    assert ran.status == 2 and "can't be combined with random walks" in ran.err
 
 
 def test_a_folder_is_no_file_to_save_to(cli: Cli, tmp_path: Path) -> None:
@@ -412,7 +412,7 @@ def test_a_folder_is_no_file_to_save_to(cli: Cli, tmp_path: Path) -> None:
 
 def test_what_is_lost_already_is_told_without_a_way(cli: Cli) -> None:
     ran = cli("search", "omega_no_relay", "--until", "1", "--property", "decided")
-    assert ran.status == 1 and "It is so from the beginning." in ran.out
+    assert ran.status == 1 and "The starting state already shows the violation." in ran.out
     assert "counterexample" not in ran.out
 
 
@@ -420,8 +420,10 @@ def test_what_is_not_promised_is_told_and_the_search_goes_on(cli: Cli) -> None:
     """Unless it is what was asked for."""
     search = ("search", "detectors/eventually_perfect", "--set", "n=2", "--horizon", "12")
     ran = cli(*search)
-    assert ran.status == 0 and "Complete: within these bounds nothing breaks." in ran.out
-    assert "accuracy is not promised here, and breaks after 3 steps: p1 suspects p2" in ran.out
+    assert ran.status == 0 and "Complete: no violation within these bounds." in ran.out
+    assert (
+        "accuracy is not guaranteed here, and is violated after 3 steps: p1 suspects p2" in ran.out
+    )
     found = cli(*search, "--json").json
     assert [each["property"] for each in found["not_promised"]] == ["accuracy"]
     named = cli(*search, "--property", "accuracy", "--json")

@@ -134,7 +134,7 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_tells_what_was_covered(cluster
     )
     screen.expect("[0-9]{2},[0-9]{3} states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ to be tried")
     screen.sendintr()
-    screen.expect("it was interrupted, with [0-9,]+ states to be tried")
+    screen.expect("it was interrupted, with [0-9,]+ states unexplored")
     screen.expect(pexpect.EOF)
     screen.close()
     assert screen.exitstatus == 130

@@ -69,13 +69,13 @@ def test_where_there_is_time_it_is_part_of_a_run(cli: Cli, tmp_path: Path) -> No
 def test_a_lease_is_safe_within_a_short_time(cli: Cli) -> None:
     ran = cli("search", "leases/lease_service", "--horizon", "8", "--set", "holders=1", "--json")
     assert ran.status == 0 and ran.json["complete"]
-    assert "a time of at most 8" in cli("search", "leases/lease_service", "--horizon", "8").out
+    assert "at most 8 time units" in cli("search", "leases/lease_service", "--horizon", "8").out
 
 
 def test_where_no_time_passes_it_has_no_bound(cli: Cli) -> None:
     for bound in (("--horizon", "5"), ("--grain", "2"), ("--horizon", "any")):
         ran = cli("search", "synchronous/om", *bound)
-        assert ran.status == 2 and "no time passes in this model" in ran.err
+        assert ran.status == 2 and "this model has no clocks" in ran.err
 
 
 def test_clocks_that_drift_break_a_lease_that_reckons_without_them(cli: Cli) -> None:
@@ -152,7 +152,7 @@ def test_the_way_there_is_no_test(cli: Cli, tmp_path: Path) -> None:
     file = tmp_path / "counts.py"
     file.write_text(RAISING)
     ran = cli("search", file, "--save", tmp_path / "test_way.py")
-    assert ran.status == 2 and "save the way there as a .toml file" in ran.err
+    assert ran.status == 2 and "can't be saved as a test; use a .toml file" in ran.err
 
 
 def test_kinds_of_messages_that_were_never_forged_are_named(cli: Cli) -> None:

@@ -42,7 +42,10 @@ def test_a_dumb_terminal_gets_plain_text(name: str | None) -> None:
     unnamed = ["env", "-u", "TERM"] if name is None else []
     seen = terminal("px_happy", before=unnamed, TERM=name or "")
     notice, _, text = seen.partition("\r\n")
-    assert notice == "playground: this terminal can only print, so this is the run as plain text."
+    assert (
+        notice
+        == "playground: this terminal can't move the cursor, so the run is printed as plain text."
+    )
     assert text.startswith("Paxos: the normal case. A scenario of consensus/paxos.\r\n")
     assert "\x1b" not in seen
 

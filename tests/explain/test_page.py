@@ -49,7 +49,9 @@ def test_bugs_and_scenarios_are_told() -> None:
 def test_the_page_says_how_far_the_protocol_was_searched() -> None:
     command = "playground search consensus/paxos --crashes 1"
     assert PAXOS.searched is not None and PAXOS.searched["search"].startswith(command)
-    assert "## Searched\n\nNothing breaks" in markdown(PAXOS) and f"`{command}" in markdown(PAXOS)
+    assert "## Searched\n\nThis search explores" in markdown(PAXOS) and f"`{command}" in markdown(
+        PAXOS
+    )
 
 
 def test_what_traitors_may_do_is_told_of_protocols_that_know_some() -> None:
@@ -78,8 +80,8 @@ def test_a_property_tells_what_it_needs_beyond_the_usual() -> None:
 
 def test_a_property_that_the_model_does_not_promise_is_marked() -> None:
     register, detector = (markdown(page(load(name))) for name in ("abd_regular", "fixed_timeout"))
-    assert "between invocation and response. It is not promised here.\n" in register
-    assert "It is not promised here: it needs synchrony.\n" in detector
+    assert "between invocation and response. It is not guaranteed here.\n" in register
+    assert "It is not guaranteed here: it needs synchrony.\n" in detector
 
 
 def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
@@ -111,7 +113,7 @@ def test_every_page_tells_everything(
     [
         (Model(), "Links are reliable; messages arrive in any order."),
         (Model(links=("lossy", "fifo")), "Links are lossy; messages keep their order (FIFO)."),
-        (Model(crashes=1), "At most 1 node is down at a time; crashed nodes may come back"),
+        (Model(crashes=1), "At most 1 node is down at a time; crashed nodes may recover"),
         (
             Model(crashes=2, recovery=False),
             "At most 2 nodes are down at a time; crashed nodes never",

@@ -203,7 +203,7 @@ def test_a_message_without_fields_can_not_be_edited() -> None:
 def test_what_is_not_signed_is_told_how_that_is_written() -> None:
     form = messages.forge(Session(load("synchronous/sm")), {})
     problems = form.problems(form.values() | {"field.order": "RETREAT"})
-    assert problems == {"field.order": "RETREAT is not something signed, as in Signed(A, p1)"}
+    assert problems == {"field.order": "RETREAT is not a signed value, as in Signed(A, p1)"}
 
 
 def test_nodes_links_and_timers_are_offered_in_the_order_in_which_one_looks_for_them() -> None:

@@ -383,7 +383,7 @@ def test_an_oracle_that_speaks_of_nobody_is_refused(line: str, why: str) -> None
 
 
 def test_where_the_detector_is_a_protocol_the_user_is_none() -> None:
-    with pytest.raises(BadInput, match="you are not the failure detector here"):
+    with pytest.raises(BadInput, match="no node here takes this failure detector input"):
         run("omega", "leader * p1")
 
 

@@ -158,7 +158,7 @@ def test_nothing_is_before_the_start_nor_after_the_tip() -> None:
         line.undo()
     with pytest.raises(NotEnabled, match="only 1 can be redone"):
         line.redo(2)
-    with pytest.raises(NotEnabled, match="there is no step 7; this line has 0 to 1"):
+    with pytest.raises(NotEnabled, match="there is no step 7; this branch has steps 0 to 1"):
         line.go(7)
     assert line.again() is None
 
@@ -251,7 +251,7 @@ def test_bookmarks_name_moments_of_any_branch() -> None:
     assert paxos.state == there
     paxos.say("goto lost")
     assert paxos.state == lost
-    with pytest.raises(BadInput, match="the bookmarks are promised, lost"):
+    with pytest.raises(BadInput, match="bookmarks: promised, lost"):
         paxos.say("goto nowhere")
 
 
@@ -343,7 +343,7 @@ def test_a_checkpoint_may_stand_right_before_a_step_that_is_cut_short() -> None:
 
 
 def test_no_step_is_cut_short_before_the_first() -> None:
-    with pytest.raises(NotEnabled, match="no step has been taken yet"):
+    with pytest.raises(NotEnabled, match="there is no step yet"):
         history().do(CrashInStep("p1", 1))
 
 

@@ -241,4 +241,4 @@ def test_what_is_shown_begins_with_what_is_asked() -> None:
     aim = read(om, "show outvoted")
     found = pursue(om, aim)
     assert found.trace[:3] == ("corrupt l3 turncoat", "ask c Command value=ATTACK", "tick")
-    assert "may be longer than it need be" in answer(om, aim, found).grounds[0]
+    assert "may not be the shortest" in answer(om, aim, found).grounds[0]

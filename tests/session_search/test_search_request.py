@@ -156,7 +156,7 @@ def test_a_handler_that_raises_is_an_answer(tmp_path_protocol: str) -> None:
     told = asked(here, "search")
     assert told.kind == "answer", told
     assert "ZeroDivisionError" in told.what.head
-    assert told.what.grounds[0] == "It comes of deliver m1, which can't be carried out."
+    assert told.what.grounds[0] == "The exception is raised by deliver m1."
 
 
 @pytest.fixture

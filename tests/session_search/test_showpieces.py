@@ -186,7 +186,7 @@ def test_where_it_can_not_come_about_a_sentence_says_so(
 ) -> None:
     session = set_up(protocol, Map(setup))
     said = answer(session, read(session, f"show {name}"), shown(session, name))
-    assert said.head == f"It can't be reached from here, within these bounds: {name}."
+    assert said.head == f"Unreachable from here within these bounds: {name}."
     assert not said.lines and session.state.step == 0
 
 
@@ -206,7 +206,7 @@ def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
         "It is 13 steps from here: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
     )
-    assert said.grounds[0] == "The run leaves the model: drop on a reliable link."
+    assert said.grounds[0] == "The run is outside the model: drop on a reliable link."
 
 
 # ---- what it goes by
@@ -217,7 +217,7 @@ def test_what_a_showpiece_goes_by_is_brought_about_first() -> None:
     found = shown(session, "fenced")
     assert len(found.trace) == 13 and found.result.states < 100  # after that moment
     said = answer(session, read(session, "show fenced"), found)
-    assert any("may be longer than it need be" in ground for ground in said.grounds)
+    assert any("may not be the shortest" in ground for ground in said.grounds)
     for line in found.trace[:-1]:
         session.say(line)
     assert shown(session, "fenced").trace == found.trace[-1:]
@@ -229,7 +229,7 @@ def test_a_showpiece_that_is_there_goes_by_nothing() -> None:
         session.say(line)
     found = shown(session, "inversion")
     said = answer(session, read(session, "show inversion"), found)
-    assert (found.trace, said.head) == ((), "It is so already: inversion.")
+    assert (found.trace, said.head) == ((), "This already holds: inversion.")
 
 
 def test_where_that_is_not_soon_found_another_way_is() -> None:

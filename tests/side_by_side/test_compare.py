@@ -241,7 +241,7 @@ def test_a_scenario_is_played_on_other_protocols_as_well() -> None:
         (FAULTS, ["paxos"], "name two protocols to compare"),
         (FAULTS, ["paxos", "paxso"], "did you mean paxos?"),
         (FAULTS, ["paxos", "paxos"], "lane paxos appears twice"),
-        ("# nothing\n", ["paxos", "om"], "holds no lines to play"),
+        ("# nothing\n", ["paxos", "om"], "has no commands"),
         (f"{FAULTS}crahs p1\n", ["paxos", "om"], "faults.txt:6: unknown command 'crahs'"),
     ],
 )

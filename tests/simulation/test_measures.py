@@ -69,7 +69,7 @@ def test_what_varies_is_listed_or_all_that_there_is() -> None:
     for vary, said in (
         ("acceptors", "needs values"),
         ("acceptors=", "needs values"),
-        ("acceptors=3,(4", "commas between"),
+        ("acceptors=3,(4", "comma-separated"),
         ("acceptor", "did you mean acceptors"),
     ):
         with pytest.raises(BadInput, match=said):

@@ -127,7 +127,7 @@ async def test_a_forgery_is_refused_or_rejected_before_everybodys_eyes() -> None
         await d.command("forge Order l1>l2 order=Signed(ATTACK,c)")
         assert "! forged ✗ bad tag" in d.text()
         await d.command("deliver m3")
-        assert "○" in d.text() and "rejected: bad tag (sig: whoever forged it" in d.text()
+        assert "○" in d.text() and "rejected: bad tag (sig: the forger has" in d.text()
 
 
 @on_screen

@@ -42,8 +42,8 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         assert d.where == "FormScreen" and "look for" in d.text()
         await d.press("enter")
         await answered(d)
-        assert "only_chosen breaks, after 6 steps: a1 decided A" in d.text()
-        assert "BUG: the run is inside the model" in d.text() and "A shortest run" in d.text()
+        assert "only_chosen is violated after 6 steps: a1 decided A" in d.text()
+        assert "BUG: the property's assumptions hold" in d.text() and "A shortest run" in d.text()
         await d.press("enter")
         assert d.step == 0 and "breaks-only_chosen · 0 of 6" in d.text()
         for done in range(1, 7):
@@ -62,7 +62,7 @@ async def test_what_was_found_is_walked_in_a_lecture_too() -> None:
         await d.command("search only_chosen")
         await answered(d)
         await d.press("enter", "L")
-        assert "0 of 6" in d.text() and "only_chosen breaks, after 6 steps" in d.text()
+        assert "0 of 6" in d.text() and "only_chosen is violated after 6 steps" in d.text()
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
@@ -115,7 +115,7 @@ async def test_keys_are_free_while_it_searches_and_esc_stops_it_at_once() -> Non
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
-        await d.until(lambda: "to be tried" in d.text())
+        await d.until(lambda: " queued" in d.text())
         child = d.play.searching._hunter.pid
         assert child is not None
         before = d.step
@@ -123,7 +123,7 @@ async def test_keys_are_free_while_it_searches_and_esc_stops_it_at_once() -> Non
         assert d.step == before + 2
         await d.press("escape")
         assert "Search stopped: nothing found in" in d.notices()
-        assert "to be tried" not in d.text()
+        assert " queued" not in d.text()
         await d.until(lambda: not alive(child))
         await d.command("reach chosen")
         await answered(d)
@@ -145,7 +145,7 @@ async def test_a_search_whose_process_is_killed_is_a_sentence() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
-        await d.until(lambda: "to be tried" in d.text())
+        await d.until(lambda: " queued" in d.text())
         assert d.play.searching._hunter.pid is not None
         os.kill(d.play.searching._hunter.pid, signal.SIGKILL)
         await d.until(lambda: "lost" in d.notices())
@@ -161,7 +161,7 @@ async def test_when_nothing_is_found_it_says_how_far_it_looked() -> None:
         await d.command("search crashes=0 recoveries=0 timers=0")
         await answered(d)
         text = d.text()
-        assert "Nothing breaks within these bounds: everything was tried." in text
+        assert "No violation within these bounds: all runs were explored." in text
         assert "a proof within the bounds" in text and "states" in text
         await d.press("enter", "escape")
         assert d.where == "Play" and d.step == 1
@@ -174,7 +174,7 @@ async def test_a_goal_that_is_blocked_is_told_to_be() -> None:
             assert d.play.commands.say(line) is None
         await d.command("reach decided recoveries=0 crashes=0 timers=1")
         await answered(d)
-        assert "It can't be reached from here, within these bounds: decided." in d.text()
+        assert "Unreachable from here within these bounds: decided." in d.text()
 
 
 @pytest.mark.parametrize(
@@ -248,7 +248,7 @@ async def test_what_leaves_the_model_says_so_beforehand_and_all_of_it_can_be_und
         picks.cursor = picks._of.index(2)
         await d.press("enter")
         await answered(d)
-        assert "The run leaves the model: 2 traitors > 1." in d.text()
+        assert "The run is outside the model: 2 traitors > 1." in d.text()
         start = d.step
         await d.press("enter")
         for _ in range(14):
@@ -316,7 +316,7 @@ async def test_no_process_is_left_when_the_session_is() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
-        await d.until(lambda: "to be tried" in d.text() and d.play.valence._thinker.pid)
+        await d.until(lambda: " queued" in d.text() and d.play.valence._thinker.pid)
         children = [d.play.searching._hunter.pid, d.play.valence._thinker.pid]
         await d.press("m")
         assert d.where == "Menu"

@@ -29,7 +29,10 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
         await d.press("h")
         opened = d.app.opened
         await click_word(d, "ballot", d.play.query_one("#story"))
-        assert "One numbered attempt" in d.text() and "Example: Paxos: the normal case" in d.text()
+        assert (
+            "A leader's numbered attempt" in d.text()
+            and "Example: Paxos: the normal case" in d.text()
+        )
         await d.press("enter")
         await d.until(lambda: "Paxos: the normal case" in d.text().splitlines()[0])
         await d.press("space", "m", "x")
@@ -40,11 +43,11 @@ async def test_a_click_explains_a_term_and_its_example_leaves_the_session_as_it_
 async def test_the_bars_explain_their_terms() -> None:
     async with playing(until=11) as d:
         await click_word(d, "assumptions", d.play.query_one("#title"))
-        assert "Something was done that the model excludes" in d.text()
+        assert "The run contains an action that the model" in d.text()
         await d.press("escape")
         await d.until(lambda: "livelock" in d.text())
         await click_word(d, "livelock", d.play.query_one("#verdicts"))
-        assert "Messages go on for ever" in d.text()
+        assert "Nodes keep exchanging messages" in d.text()
 
 
 @on_screen

@@ -24,7 +24,7 @@ def test_a_handler_may_keep_and_show_what_its_sender_signed() -> None:
     [
         (f"{{Signed(Vote({HELLO}), w2)}}", r"refused: w2 never signed Vote"),
         (f"{{Signed({HELLO}, w1)}}", "unknown vote"),
-        ("{yes}", r"yes is not something signed, as in Signed\(Vote\(...\), p1\)"),
+        ("{yes}", r"yes is not a signed value, as in Signed\(Vote\(...\), p1\)"),
     ],
 )
 def test_what_nobody_signed_or_has_another_type_is_refused(votes: str, why: str) -> None:

@@ -14,6 +14,7 @@ from playground.session_search.fuzz.finding import Finding
 from playground.session_search.save_run import HOLDS, NO_BUG, regression_test
 from playground.text.english import listed
 from playground.text.errors import BadInput
+from playground.text.property_names import labelled
 from playground.text.writing import write_text
 
 Reason = Literal["seconds", "steps", "interrupt"]
@@ -80,12 +81,12 @@ class FuzzResult:
 
     def coverage(self) -> list[str]:
         """Return sentences about what was and was not checked."""
-        checked = (
-            listed(self.checked) if self.checked else "only that no handler raises an exception"
-        )
-        skipped = [f"Not checked: {listed(self.unchecked)}."] if self.unchecked else []
+        titles = {p.name: labelled(p.name, p.label) for p in self.session.properties}
+        done, left = ([titles[name] for name in names] for names in (self.checked, self.unchecked))
+        checked = listed(done) if done else "only that no handler raises an exception"
+        skipped = [f"Not checked: {listed(left)}."] if left else []
         limited = [
-            f"{name} was checked with the workload alone, because further requests break it even "
+            f"{name} was checked with the workload alone, because further requests violate it even "
             f"without faults. To see how, pass --property {name}."
             for name in self.workload_goals
         ]
@@ -108,6 +109,7 @@ class FuzzResult:
             "violation": found
             and {
                 "property": found.property.name,
+                "label": found.property.label,
                 "kind": found.kind,
                 "why": found.why,
                 "bug": found.blame.bug,
