@@ -91,7 +91,7 @@ def test_the_label_of_a_paper_is_understood() -> None:
 
 def test_fields_tell_messages_of_one_kind_apart() -> None:
     one = played("consensus/paxos", ASK, "forge Prepare p1>a1 n=(7,p1)")
-    with pytest.raises(BadInput, match=r"may mean m1 .* or m4 .*; name one by its id"):
+    with pytest.raises(BadInput, match=r"matches m1 .* or m4 .*; name one by its id"):
         one.say("deliver Prepare p1>a1")
     one.say("deliver Prepare p1>a1 n=(7,p1)")
     assert "m4" not in [f.name for f in one.state.in_flight()]

@@ -53,9 +53,9 @@ def test_a_bound_may_be_lifted(name: str) -> None:
 @pytest.mark.parametrize(
     ("protocol", "line", "why"),
     [
-        ("consensus/paxos", "search horizon=3", "unknown bound here 'horizon'"),
-        ("leases/lease_service", "search timers=3", "unknown bound here 'timers'"),
-        ("leases/lease_service", "search drifts=1", "unknown bound here 'drifts'"),
+        ("consensus/paxos", "search horizon=3", "unknown bound 'horizon'"),
+        ("leases/lease_service", "search timers=3", "unknown bound 'timers'"),
+        ("leases/lease_service", "search drifts=1", "unknown bound 'drifts'"),
     ],
 )
 def test_a_bound_that_makes_no_sense_here_is_refused(protocol: str, line: str, why: str) -> None:

@@ -203,7 +203,7 @@ def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
     session = set_up("detectors/ping_ack")
     said = answer(session, read(session, "show misled"), shown(session, "misled"))
     assert said.head == (
-        "It is 13 steps from here: A heartbeat is lost, although the model assumes reliable links, "
+        "Reachable in 13 steps: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
     )
     assert said.grounds[0] == "The run is outside the model: drop on a reliable link."
