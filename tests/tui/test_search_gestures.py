@@ -99,7 +99,7 @@ async def test_what_is_found_is_a_branch_from_the_moment_where_the_search_began(
         assert d.step == began + 2
         tip = d.session.history.branch
         await d.press("S")
-        assert "2 steps from here" in d.text()
+        assert "Reachable in 2 steps" in d.text()
         await d.press("enter")
         assert d.step == began and d.session.history.branch is not tip
         await d.press("space", "space")
@@ -205,7 +205,7 @@ async def test_what_is_worth_seeing_is_a_key_away() -> None:
         await d.press("I")
         assert "Dueling leaders: both" in d.text()
         await d.press("enter")
-        await d.until(lambda: "steps from here" in d.text())
+        await d.until(lambda: "Reachable in" in d.text())
         await d.press("enter")
         while d.session.state.step < 10:
             await d.press("space")
