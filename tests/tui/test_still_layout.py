@@ -60,6 +60,12 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
         assert len(queues) == 1
 
 
+def test_nodes_that_scroll_anyway_leave_room_for_the_diagram():
+    needs = Needs(50, None, lambda _, most: min(25, most), 0, 55)
+    plan = full_plan(Region(0, 0, 120, 35), needs, Wishes("cluster", None, "cluster"))
+    assert plan["diagram"].height >= 7 and plan["nodes"].height >= 4
+
+
 @on_screen
 async def test_a_key_for_messages_reveals_the_queue():
     async with playing("raft", (80, 24)) as d:

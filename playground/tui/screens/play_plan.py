@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from textual.geometry import Region
 
+from playground.tui.widgets.nodes import LINE_COLUMNS
 from playground.views.canvas import GOOD_PITCH
 
 Plan = dict[str, Region]
@@ -26,6 +27,7 @@ MIN_QUEUE_ROWS, QUEUE_ROWS = 4, 8
 DIAGRAM_ROWS = 7
 MIN_TOP_ROWS, CLUSTER_ROWS = 7, 12
 MOMENT_ROWS = 3
+MIN_SCROLLING_ROWS = 4
 
 DIAGRAM_MARGINS = 35
 """Columns of the diagram besides its lanes: frame, step numbers and notes."""
@@ -103,7 +105,11 @@ def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     else:
         wanted = max(CLUSTER_ROWS, rows // 3)
     top = max(min(wanted, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
-    nodes = needs.node_rows(columns, min(rows - top - QUEUE_ROWS, rows * 2 // 5))
+    limit = min(rows - top - QUEUE_ROWS, rows * 2 // 5)
+    beside_diagram = rows - top - QUEUE_ROWS - DIAGRAM_ROWS
+    if needs.nodes > limit * (columns // LINE_COLUMNS) and beside_diagram >= MIN_SCROLLING_ROWS:
+        limit = min(limit, beside_diagram)  # the nodes scroll anyway, so keep the diagram
+    nodes = needs.node_rows(columns, limit)
     missing = top + nodes + QUEUE_ROWS + DIAGRAM_ROWS - rows
     if 0 < missing <= 2 and needs.narration_rows and top - missing >= needs.picture_rows:
         top -= missing  # keep the diagram; the rare long narration borrows from the nodes
