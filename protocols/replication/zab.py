@@ -392,8 +392,11 @@ def primary_integrity(system: System) -> Verdict:
 
 @picture(sees=[logs.commits])
 def histories(system: System) -> Table:
-    """The history of each server, with epochs as subscripts: ✓ delivered, ? only accepted."""
+    """The history of each server, with epochs: ✓ delivered, ? only accepted."""
     servers = system.all(Server)
-    entries = {s.pid: dict(enumerate(s.history, start=1)) for s in servers}
+    entries = {
+        s.pid: {i: f"{command_label(t.command)} (e{t.epoch})" for i, t in enumerate(s.history, 1)}
+        for s in servers
+    }
     table = logs.by_slot(entries, {s.pid: s.delivered for s in servers})
     return logs.of_servers(system, table, [s.pid for s in servers if s.is_primary()])
