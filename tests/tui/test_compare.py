@@ -219,10 +219,10 @@ async def test_what_is_typed_is_completed_for_all_lanes() -> None:
         assert "in all lanes: cut {$left} | {$right}" in d.text()
         await d.press("3", "colon")
         await d.type("ask ")
-        assert "tab ask c1 Write value=A" in d.text()  # of the lane that is chosen
+        assert "tab ask c1 Write value=B" in d.text()  # of the selected lane; A is taken
         await d.press("escape", "1", "colon")
         await d.type("ask ")
-        assert "tab ask w1 Write value=A" in d.text()
+        assert "tab ask w1 Write value=B" in d.text()
         await d.type("u")
         assert "undo" not in d.text().splitlines()[-1] and "until" not in d.text()
 
