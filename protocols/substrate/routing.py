@@ -1,7 +1,7 @@
 """Routing: deadlock in networks with finite buffers, and how to avoid it.
 
 A node accepts a packet only if the next link on the packet's route has buffer space. If all links
-of a ring are full, and every packet needs the next link, nothing moves: a **deadlock**, although no
+of a ring are full, and every packet needs the next link, nothing moves: a *deadlock*, although no
 node has failed.
 
 Promise  Every packet arrives, in order. With rule "ring" or "any_order" a deadlock is possible.

@@ -178,4 +178,4 @@ def test_a_late_order_makes_no_general_a_liar_in_the_picture() -> None:
         pass
     _, to_l1, _, note = rows(playback.session)
     assert to_l1.count("[RETREAT]") == 2  # one of them from the loyal l2
-    assert note == "[ ]: not what came from c"
+    assert note == "[ ]: contradicts the order from c"
