@@ -11,7 +11,7 @@ from playground.protocol.roles import outspoken, taker, turned
 from playground.values import replace, text
 
 
-def made(world: World, envelope: Envelope) -> Envelope:
+def as_forged(world: World, envelope: Envelope) -> Envelope:
     """Return the envelope as the adversary is able to forge it.
 
     With MACs or signatures, an envelope in the name of an uncorrupted node gets an invalid tag,
@@ -20,12 +20,12 @@ def made(world: World, envelope: Envelope) -> Envelope:
     """
     auth = world.rules.model.auth
     for proof in sorted(needed(envelope.message, auth, world.corrupt) - world.spoken, key=repr):
-        said, whom = text(proof.body), ""
+        body, recipient = text(proof.body), ""
         if isinstance(proof, Tagged):
             [reader] = proof.good
-            whom = f" for {reader}"
+            recipient = f" for {reader}"
         raise NotEnabled(
-            f"refused: {proof.by} never {'tagged' if whom else 'signed'} {said}{whom}, and you do "
+            f"refused: {proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, and you do "
             "not hold its key"
         )
     sealed = seal(envelope.message, envelope.src, auth)
@@ -41,11 +41,11 @@ def corrupted(world: World, pid: Pid, strategy: type[Role] | None) -> World:
     if strategy is not None:
         node = turned(node, strategy)
     nodes = world.nodes | {pid: node}
-    tampered = world.tampered or may_lie(world.nodes[pid], strategy)
+    tampered = world.tampered or is_byzantine(world.nodes[pid], strategy)
     return replace(world, nodes=nodes, corrupt=world.corrupt | {pid}, tampered=tampered)
 
 
-def may_lie(node: Role, strategy: type[Role] | None) -> bool:
+def is_byzantine(node: Role, strategy: type[Role] | None) -> bool:
     """Return whether the strategy does more than omit messages to some or all nodes."""
     if strategy is None or outspoken(strategy) is outspoken(type(node)):
         return False

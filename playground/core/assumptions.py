@@ -40,7 +40,7 @@ class Breach(Record):
 def breaches(before: World, action: Action, after: Step) -> list[Breach]:
     """Return the assumptions that `action` violates; [] if it stays within the model."""
     model = before.rules.model
-    if before.rules.memory and (how := _misused(before, action)):
+    if before.rules.memory and (how := _memory_fault(before, action)):
         return [Breach("stable memory", how)]
     found: list[Breach] = []
     if (lost := _loss(before, action, after)) and "lossy" not in model.links:
@@ -64,16 +64,16 @@ def breaches(before: World, action: Action, after: Step) -> list[Breach]:
             if late := sum(_is_late(before, e) for e in before.network):
                 found.append(Breach("synchrony", f"{_count(late, 'message')} late for the round"))
         case Elapse() | Fire() | SetClock():
-            found += _untimely(before, action, after.world)
+            found += _timing_breaches(before, action, after.world)
         case Recover(pid, amnesia):
             if amnesia:
                 found.append(Breach("stable memory", f"amnesia of {pid}"))
             if not model.recovery:
                 found.append(Breach("crash-stop", f"recovery of {pid} in a crash-stop model"))
-    return found + _too_many(before, after.world)
+    return found + _exceeded_bound(before, after.world)
 
 
-def _misused(before: World, action: Action) -> str | None:
+def _memory_fault(before: World, action: Action) -> str | None:
     """Describe a fault that the action applies to shared memory or an access, if any."""
     match action:
         case Crash(pid) | Corrupt(pid) if pid in before.rules.memory:
@@ -83,20 +83,22 @@ def _misused(before: World, action: Action) -> str | None:
     return None
 
 
-def _too_many(before: World, after: World) -> list[Breach]:
+def _exceeded_bound(before: World, after: World) -> list[Breach]:
     """Report a violated fault bound. Each crash beyond the crash bound counts as a silent Byzantine
     node.
     """
     if before.down is after.down and before.corrupt is after.corrupt:
         return []
-    crashes, bound = before.rules.model.crashes, bearable(before)
-    liars, silent = _traitors(after)
-    if not sum(_traitors(before)) < liars + silent > bound:
+    crashes, bound = before.rules.model.crashes, tolerated_traitors(before)
+    byzantine, silent = _traitors(after)
+    if not sum(_traitors(before)) < byzantine + silent > bound:
         return []
-    if not liars and not bound:
+    if not byzantine and not bound:
         down = len(after.down.intersection(counted(after)))
         return [Breach("crash bound", f"{_count(down, 'crash')} > {crashes}")]
-    faults = [_count(liars, "traitor")] * bool(liars) + [_count(silent, "crash")] * bool(silent)
+    faults = [_count(byzantine, "traitor")] * bool(byzantine) + [_count(silent, "crash")] * bool(
+        silent
+    )
     return [Breach("byzantine bound", f"{' and '.join(faults)} > {bound}")]
 
 
@@ -104,8 +106,8 @@ def _traitors(world: World) -> tuple[int, int]:
     """Return the number of corrupted nodes, and the number of crashes beyond the crash bound."""
     nodes, model = counted(world), world.rules.model
     down = len((world.down - world.corrupt).intersection(nodes))
-    liars = world.corrupt.intersection(nodes) if model.byzantine else world.corrupt
-    return len(liars), max(0, down - model.crashes)
+    byzantine = world.corrupt.intersection(nodes) if model.byzantine else world.corrupt
+    return len(byzantine), max(0, down - model.crashes)
 
 
 def counted(world: WorldView) -> Sequence[Pid]:
@@ -116,7 +118,7 @@ def counted(world: WorldView) -> Sequence[Pid]:
     return [pid for pid in world.rules.pids if any(isinstance(k, role) for k in kinds(nodes[pid]))]
 
 
-def bearable(world: WorldView) -> int:
+def tolerated_traitors(world: WorldView) -> int:
     """Return how many Byzantine nodes the model tolerates at this cluster size."""
     model = world.rules.model
     if not model.resilience:
@@ -143,7 +145,7 @@ def unsent(world: WorldView, envelope: Envelope) -> bool:
     return world.rules.model.timing == "rounds" and envelope.src in world.down
 
 
-def _untimely(before: World, action: Action, after: World) -> list[Breach]:
+def _timing_breaches(before: World, action: Action, after: World) -> list[Breach]:
     """Return the violations of the model's bounds on message delay and clock drift."""
     match action:
         case Elapse() if before.rules.model.delay is not None:

@@ -14,7 +14,7 @@ class Full(NotEnabled):
     """A step would send on a full link."""
 
 
-def require_room(world: World, sent: Iterable[Envelope]) -> None:
+def require_capacity(world: World, sent: Iterable[Envelope]) -> None:
     """Raise Full if any of these envelopes would exceed its link's capacity."""
     if overfull := first_overfull(world.network, sent, world.rules.model.capacity or 0):
         raise Full(overfull)
@@ -25,14 +25,14 @@ def first_overfull(there: Iterable[Envelope], sent: Iterable[Envelope], capacity
     message type separately.
     """
     sent = list(sent)
-    held = Counter(map(_lane, there)) if sent else Counter()
+    held = Counter(map(_queue_of, there)) if sent else Counter()
     for envelope in sent:
-        held[_lane(envelope)] += 1
-        if held[_lane(envelope)] > capacity:
+        held[_queue_of(envelope)] += 1
+        if held[_queue_of(envelope)] > capacity:
             kind = type(envelope.message).__name__
             return f"{envelope.src} cannot send {kind}: {envelope.src}>{envelope.dst} is full"
     return ""
 
 
-def _lane(envelope: Envelope) -> tuple[str, str, type]:
+def _queue_of(envelope: Envelope) -> tuple[str, str, type]:
     return envelope.src, envelope.dst, type(envelope.message)

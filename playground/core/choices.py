@@ -15,7 +15,7 @@ from playground.values import replace
 
 Option = tuple[Pid, Timer]
 
-ONE = "one choice at a time: call choose() again after the pending choice is made"
+ONE_AT_A_TIME = "one choice at a time: call choose() again after the pending choice is made"
 
 
 def options(world: WorldView) -> list[Option]:
@@ -25,7 +25,7 @@ def options(world: WorldView) -> list[Option]:
     return sorted((t for t in world.timers if isinstance(t[1].bare, Choice)), key=repr)
 
 
-def open_at(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
+def pending_at(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
     """Return the pending options of one layer of a node."""
     own = [(p, t) for p, t in timers if p == pid and isinstance(t.bare, Choice)]
     return [(p, t) for p, t in own if t.path == path]
@@ -48,7 +48,7 @@ def require_decided(world: World, *pids: Pid) -> None:
 
 def chosen(world: World, pid: Pid, option: Timer) -> World:
     """Remove the choice that `option` resolves, without running its handler."""
-    gone, time = open_at(option.path, pid, world.timers), world.time
+    gone, time = pending_at(option.path, pid, world.timers), world.time
     for timer in gone:
         time = time and time.unset(*timer)
     timers = world.timers.difference(gone)

@@ -23,7 +23,7 @@ def members(world: WorldView, role: str) -> tuple[Pid, ...]:
     )
 
 
-def some(world: WorldView, role: str) -> tuple[Pid, ...]:
+def require_members(world: WorldView, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a role. Raises NotEnabled if there are none."""
     if found := members(world, role):
         return found
@@ -38,7 +38,7 @@ def budgets(crashes: Crashes) -> dict[str, int]:
     return {f"crashes of {role}": most for role, most in crashes.items()}
 
 
-def mortal(world: WorldView, crashes: Crashes) -> frozenset[Pid]:
+def crashable(world: WorldView, crashes: Crashes) -> frozenset[Pid]:
     """Return the nodes that may crash."""
     most = budgets(crashes)
     return frozenset(pid for pid, name in budget_of(world, crashes).items() if most[name])
@@ -50,6 +50,6 @@ def budget_of(world: WorldView, crashes: Crashes) -> dict[Pid, str]:
         return {pid: "crashes" for pid in world.rules.pids if pid not in world.rules.memory}
     found: dict[Pid, str] = {}
     for role in crashes:
-        for pid in some(world, role):
+        for pid in require_members(world, role):
             found.setdefault(pid, f"crashes of {role}")
     return found

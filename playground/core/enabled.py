@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from playground.core.actions import Action, Ask, Deliver, Elapse, Fire, Tick
 from playground.core.capacity import Full
 from playground.core.errors import CannotStep
-from playground.core.faults import barred, time_of
+from playground.core.faults import delivery_block, time_of
 from playground.core.network import Envelope
 from playground.core.step import perform
 from playground.core.world import World, WorldView
@@ -24,7 +24,7 @@ def enabled(world: World) -> Iterator[Action]:
         yield Tick()
     time = world.time
     firing = (Fire(*t) for t in sorted(world.timers, key=repr) if may_fire(world, *t))
-    yield from (fire for fire in firing if no_room(world, fire) is None)
+    yield from (fire for fire in firing if capacity_block(world, fire) is None)
     if time and not world.choosing and (by := until_due(world)):
         yield Elapse(by)
 
@@ -55,12 +55,12 @@ def until_due(world: World) -> Instant | None:
 
 def undeliverable(world: WorldView, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, or None if it can."""
-    if why := barred(world, envelope):
+    if why := delivery_block(world, envelope):
         return why
     if world.rules.model.capacity is None:
         return None
     assert isinstance(world, World), "link capacity needs a World, which has the network"
-    return no_room(world, Deliver(envelope))
+    return capacity_block(world, Deliver(envelope))
 
 
 def next_inputs(world: WorldView) -> list[Ask]:
@@ -73,10 +73,10 @@ def next_inputs(world: WorldView) -> list[Ask]:
     if world.rules.model.capacity is None:
         return asks
     assert isinstance(world, World), "link capacity needs a World, which has the network"
-    return [ask for ask in asks if no_room(world, ask) is None]
+    return [ask for ask in asks if capacity_block(world, ask) is None]
 
 
-def no_room(world: World, action: Action) -> str | None:
+def capacity_block(world: World, action: Action) -> str | None:
     """Return why a full link blocks this action, or None."""
     if world.rules.model.capacity is None:
         return None

@@ -20,7 +20,7 @@ class HandlerFailed(CannotStep):
 
     def __init__(self, pid: Pid, event: Event | None, cause: BaseException) -> None:
         what = "its start" if event is None else repr(event)
-        super().__init__(f"{pid} failed on {what}: {_said(cause)}{_where(cause)}")
+        super().__init__(f"{pid} failed on {what}: {_describe(cause)}{_where(cause)}")
         self.pid = pid
         self.event = event
         self.cause = cause
@@ -42,17 +42,17 @@ class PropertyFailed(CannotStep):
     """A property's check raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the property {name} failed: {_said(cause)}{_where(cause)}")
+        super().__init__(f"the property {name} failed: {_describe(cause)}{_where(cause)}")
 
 
 class MeasureFailed(CannotStep):
     """A measure raised the exception in `__cause__`."""
 
     def __init__(self, name: str, cause: Exception) -> None:
-        super().__init__(f"the measure {name} failed: {_said(cause)}{_where(cause)}")
+        super().__init__(f"the measure {name} failed: {_describe(cause)}{_where(cause)}")
 
 
-def _said(cause: BaseException) -> str:
+def _describe(cause: BaseException) -> str:
     return f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
 
 

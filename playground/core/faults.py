@@ -8,7 +8,7 @@ from playground.core.choices import undecided
 from playground.core.clocks import Time
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
-from playground.core.programs import given_up
+from playground.core.programs import after_crash
 from playground.core.world import World, WorldView
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.roles import forgotten
@@ -26,10 +26,10 @@ def crashed(world: World, pid: Pid, node: Role) -> World:
         nodes=world.nodes | {pid: left},
         timers=frozenset(t for t in world.timers if t[0] != pid),
         down=world.down | {pid},
-        fuses=world.fuses.without(pid),
+        crash_points=world.crash_points.without(pid),
         time=world.time and world.time.forget(pid),
         choosing=world.choosing - {pid},
-        programs=given_up(world, pid) if world.programs else world.programs,
+        programs=after_crash(world, pid) if world.programs else world.programs,
     )
 
 
@@ -53,7 +53,7 @@ def time_of(world: World) -> Time:
     return world.time
 
 
-def swallowed(world: World, envelope: Envelope) -> bool:
+def dropped_by_partition(world: World, envelope: Envelope) -> bool:
     """Return whether a partition drops this envelope."""
     drops = world.rules.model.partitions == "drop"
     return drops and (envelope.src, envelope.dst) in world.cuts
@@ -79,7 +79,7 @@ def require_up(world: World, pid: Pid) -> None:
         raise NotEnabled(f"{pid} is down")
 
 
-def barred(world: WorldView, envelope: Envelope) -> str | None:
+def delivery_block(world: WorldView, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, ignoring link capacity, or None."""
     if world.choosing and (why := undecided(world, envelope.dst)):
         return why

@@ -24,7 +24,7 @@ from playground.protocol.events import (
 )
 from playground.protocol.observations import NodeStep, Observation
 
-ENDLESS = 1_000
+MAX_LOCAL_STEPS = 1_000
 """The number of messages to itself in one step beyond which a node is taken to loop forever."""
 
 
@@ -58,7 +58,7 @@ def handled(
     node_steps = [last]
     local = _local(pid, last.effects)
     for path, message in local:  # the list grows during the loop
-        if len(node_steps) > ENDLESS:
+        if len(node_steps) > MAX_LOCAL_STEPS:
             raise HandlerFailed(pid, event, RecursionError("it sends messages to itself forever"))
         own = call_for(last.after, message, pid, path=path)
         if own is None:

@@ -132,11 +132,11 @@ def _settled(
         done.append(effect)
         more: list[Effect] = []
         if type(effect) is Request and "." not in effect.layer:
-            node, more = _asked(node, effect, clock)
+            node, more = _pass_down(node, effect, clock)
         elif type(effect) is Indicate and "." not in effect.layer:
             if carried := _carried(node, effect):
-                node, more = _brought(node, *carried, clock)
-            elif call := _hearing(node, effect):
+                node, more = _deliver_carried(node, *carried, clock)
+            elif call := _output_handler(node, effect):
                 node, more = _alone(node, call, clock)
             else:
                 done[-1] = Emit(effect.output, (effect.layer, *effect.key))
@@ -144,7 +144,7 @@ def _settled(
     return node, done
 
 
-def _asked(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, list[Effect]]:
+def _pass_down(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, list[Effect]]:
     place = (asked.layer, *asked.key)
     layer = part_of(node, place)
     path = taker(layer, type(asked.input))
@@ -154,19 +154,19 @@ def _asked(node: Role, asked: Request, clock: Instant | None) -> tuple[Role, lis
     return _within(node, place, call, clock)
 
 
-def _hearing(node: Role, told: Indicate) -> LayerCall | None:
+def _output_handler(node: Role, indication: Indicate) -> LayerCall | None:
     """Return the role's handler call for a layer's output, or None if it has no handler."""
-    kind = type(told.output)
-    if name := node._hears.get((told.layer, kind)):
-        return LayerCall(name, (*told.key, *told.output))
+    kind = type(indication.output)
+    if name := node._hears.get((indication.layer, kind)):
+        return LayerCall(name, (*indication.key, *indication.output))
     name = node.handlers.get(kind)
-    return LayerCall(name, tuple(told.output)) if name else None
+    return LayerCall(name, tuple(indication.output)) if name else None
 
 
-def _carried(node: Role, told: Indicate) -> tuple[Pid, Message, Path] | None:
+def _carried(node: Role, indication: Indicate) -> tuple[Pid, Message, Path] | None:
     """Return (sender, message, path) if a transport is delivering a message to a layer above it."""
-    above = [name for name, transport in node._over.items() if transport == told.layer]
-    match told.output:
+    above = [name for name, transport in node._over.items() if transport == indication.layer]
+    match indication.output:
         case Arrived(src, Parcel(path, message)) if above:
             return src, message, path
         case Arrived(src, Message() as message) if above:
@@ -174,7 +174,7 @@ def _carried(node: Role, told: Indicate) -> tuple[Pid, Message, Path] | None:
     return None
 
 
-def _brought(
+def _deliver_carried(
     node: Role, src: Pid, message: Message, path: Path, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
     call = call_for(node, message, src, path=path)

@@ -7,7 +7,7 @@ from typing import Any, TypeVar, overload
 
 from playground.core.errors import MeasureFailed, PropertyFailed
 from playground.core.step import Step
-from playground.core.world import World, WorldView, moving
+from playground.core.world import World, WorldView, in_flight_indices
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.measures import Measure, Number
 from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
@@ -45,11 +45,11 @@ class _Watch:
         self._between = p.kind == "between"
         self.role = None if p.kind == "eventually" else p.each
         self._ghosts = frozenset(observed.index(o) for o in p.sees)
-        self._asked = False
+        self._evaluated = False
         self._read: set[type[Role]] = set()
         self._reads: dict[type[Role], bool] = {}  # cache, by node class
 
-    def ask(self, *systems: WorldView) -> Verdict:
+    def evaluate(self, *systems: WorldView) -> Verdict:
         known = len(self._read)
         try:
             verdict = self.property(
@@ -57,18 +57,18 @@ class _Watch:
             )
         except Exception as error:  # the check is protocol code
             raise PropertyFailed(self.property.name, error) from error
-        if len(self._read) > known or not self._asked:
-            self._asked = True
+        if len(self._read) > known or not self._evaluated:
+            self._evaluated = True
             self._reads.clear()
         return verdict
 
-    def ask_again(self, before: WorldView, after: WorldView, change: Change) -> Verdict | None:
+    def recheck(self, before: WorldView, after: WorldView, change: Change) -> Verdict | None:
         """Check the property again, or return None if the change cannot affect it."""
-        if not (change.moved or self._concerned(change)):
+        if not (change.moved or self._is_affected(change)):
             return None
-        return self.ask(before, after) if self._between else self.ask(after)
+        return self.evaluate(before, after) if self._between else self.evaluate(after)
 
-    def ask_nodes(self, changed: Iterable[tuple[Role, Role]], role: type[Role]) -> Verdict | None:
+    def check_nodes(self, changed: Iterable[tuple[Role, Role]], role: type[Role]) -> Verdict | None:
         """Check a per-node property on the changed nodes of `role`; None if there are none."""
         verdict: Verdict | None = None
         try:
@@ -81,19 +81,21 @@ class _Watch:
             raise PropertyFailed(self.property.name, error) from error
         return verdict
 
-    def _concerned(self, change: Change) -> bool:
-        if change.clocks and self._looks_at(_Clocks):
+    def _is_affected(self, change: Change) -> bool:
+        if change.clocks and self._has_read(_Clocks):
             return True
         for _, node in change.nodes:
-            if self._looks_at(type(node)):
+            if self._has_read(type(node)):
                 return True
         return not self._ghosts.isdisjoint(change.seen)
 
-    def _looks_at(self, role: type[Role]) -> bool:
-        looks = self._reads.get(role)
-        if looks is None:
-            looks = self._reads[role] = not self._asked or issubclass(role, tuple(self._read))
-        return looks
+    def _has_read(self, role: type[Role]) -> bool:
+        has_read = self._reads.get(role)
+        if has_read is None:
+            has_read = self._reads[role] = not self._evaluated or issubclass(
+                role, tuple(self._read)
+            )
+        return has_read
 
 
 class _Nodes(Sequence[R]):
@@ -174,37 +176,37 @@ class Monitor:
     def __init__(self, properties: Iterable[Property], observed: Sequence[Observation[object]]):
         self.properties = tuple(properties)
         self._watches = [_Watch(p, observed) for p in self.properties]
-        self._moving = moving(observed)
+        self._in_flight = in_flight_indices(observed)
 
     def first(self, world: World) -> Verdicts:
         """Return the verdicts on the initial world."""
         watches = [w for w in self._watches if w.property.kind != "between"]
-        return [(w.property, w.ask(world)) for w in watches]
+        return [(w.property, w.evaluate(world)) for w in watches]
 
     def next(self, before: World, step: Step) -> Verdicts:
         """Return the new verdicts after a step. Omitted properties keep their previous verdict."""
         after = step.world
         clocks = before.time is not after.time
-        moved = self._moving if before.network is not after.network else []
+        moved = self._in_flight if before.network is not after.network else []
         same = before.ghosts is after.ghosts and before.nodes is after.nodes
         if same and not (clocks or moved):
             return []
         pids = {node_step.pid for node_step in step.node_steps}
         change = Change(
             nodes=[p for pid in pids for p in compared(before.nodes[pid], after.nodes[pid])],
-            seen=[*news(before.ghosts, after.ghosts), *moved],
+            seen=[*changed_observations(before.ghosts, after.ghosts), *moved],
             clocks=clocks,
             moved=before.down is not after.down or before.corrupt is not after.corrupt,
         )
-        return self.judge(before, after, change)
+        return self.check(before, after, change)
 
-    def judge(self, before: WorldView, after: WorldView, change: Change) -> Verdicts:
+    def check(self, before: WorldView, after: WorldView, change: Change) -> Verdicts:
         verdicts = []
         for watch in self._watches:
             if watch.role is not None and not (change.moved or after.tampered):
-                verdict = watch.ask_nodes(change.nodes, watch.role)
+                verdict = watch.check_nodes(change.nodes, watch.role)
             else:
-                verdict = watch.ask_again(before, after, change)
+                verdict = watch.recheck(before, after, change)
             if verdict is not None:
                 verdicts.append((watch.property, verdict))
         return verdicts
@@ -220,7 +222,7 @@ def measured(measure: Measure, world: WorldView) -> tuple[Number, ...]:
         raise MeasureFailed(measure.name, error) from error
 
 
-def news(before: tuple[Any, ...], after: tuple[Any, ...]) -> Sequence[int]:
+def changed_observations(before: tuple[Any, ...], after: tuple[Any, ...]) -> Sequence[int]:
     """Return the indices in `World.ghosts` of the observations that grew."""
     if before is after:
         return ()

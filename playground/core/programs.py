@@ -42,7 +42,7 @@ def _answers(step: NodeStep) -> bool:
     return any(type(e) is Emit and isinstance(e.output, Decision) for e in step.effects)
 
 
-def given_up(world: World, pid: Pid) -> Map[Pid, Program]:
+def after_crash(world: World, pid: Pid) -> Map[Pid, Program]:
     """Return the programs after a crash, which abandons the node's pending input."""
     program = world.programs.get(pid)
     if program is None or not program.busy:

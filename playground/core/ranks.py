@@ -25,7 +25,7 @@ from playground.protocol import Instant, Pid, Role, Timer, ranked
 from playground.protocol.events import deadline, moment
 from playground.values import Map, names_of
 
-MIDNIGHT = Instant(0)
+ORIGIN = Instant(0)
 
 Rename = Callable[[Any, Any], Any]
 """A function from a number or time, and its type, to its canonical value."""
@@ -38,8 +38,8 @@ def canonical(world: World) -> tuple[Any, ...]:
     rank = {n: i for i, n in enumerate(_in_use(world), start=1)}
 
     def rename(part: Any, pid: Pid) -> Any:
-        now = world.time.local(pid) if world.time else MIDNIGHT
-        return _seen_from(now, tuple((n, rank[n]) for n in _ranked_in(part)), part)
+        now = world.time.local(pid) if world.time else ORIGIN
+        return _normalised(now, tuple((n, rank[n]) for n in _ranked_in(part)), part)
 
     return (
         tuple(rename(node, pid) for pid, node in world.nodes.items()),
@@ -47,7 +47,7 @@ def canonical(world: World) -> tuple[Any, ...]:
         frozenset((pid, rename(t, pid), _wait(world, pid, t)) for pid, t in world.timers),
         world.down,
         world.cuts,
-        world.fuses,
+        world.crash_points,
         world.programs,
         tuple(clock.rate for clock in world.time.clocks.values()) if world.time else (),
     )
@@ -63,14 +63,14 @@ def shifted(world: World, period: int) -> tuple[Any, ...]:
     shift = (lowest - 1) // period * period
 
     def lower(part: Any) -> Any:
-        return _seen_from(MIDNIGHT, tuple((n, n - shift) for n in _ranked_in(part)), part)
+        return _normalised(ORIGIN, tuple((n, n - shift) for n in _ranked_in(part)), part)
 
     return (
         tuple(map(lower, world.nodes.values())),
         tuple((e.src, e.dst, lower(e.message), e.genuine, e.path) for e in flying),
         frozenset((pid, lower(timer)) for pid, timer in world.timers),
         world.down,
-        world.fuses,
+        world.crash_points,
         world.programs,
     )
 
@@ -96,7 +96,7 @@ def _ranked_in(part: Any) -> frozenset[int]:
 
 
 @lru_cache(maxsize=4096)
-def _seen_from(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
+def _normalised(now: Instant, ranks: tuple[tuple[int, int], ...], part: Any) -> Any:
     """Replace the numbers in a node, message or timer by ranks, and its times by offsets."""
     rank = dict(ranks)
 
@@ -128,7 +128,7 @@ def _hints_of(record: Any) -> tuple[tuple[str, Any], ...]:
 
 
 def _numbers(value: Any, kind: Any) -> Iterator[int]:
-    kind = _arm(value, kind)
+    kind = _union_member(value, kind)
     if _is(ranked, kind):
         if isinstance(value, int):
             yield value
@@ -159,7 +159,7 @@ def _parts(value: Any, kind: Any) -> Iterator[tuple[Any, Any]]:
 
 
 def _renamed(value: Any, kind: Any, rename: Rename) -> Any:
-    kind = _arm(value, kind)
+    kind = _union_member(value, kind)
     if _is(ranked, kind) if isinstance(value, int) else _is_time(kind):
         return rename(value, kind)
     parts = tuple(_renamed(p, k, rename) for p, k in _parts(value, kind))
@@ -181,7 +181,7 @@ def _is_time(kind: Any) -> bool:
     return _is(moment, kind) or _is(deadline, kind)
 
 
-def _arm(value: Any, kind: Any) -> Any:
+def _union_member(value: Any, kind: Any) -> Any:
     """Return the member of a union type that the value belongs to."""
     if get_origin(kind) not in (Union, UnionType):
         return kind

@@ -26,17 +26,17 @@ from playground.core.actions import (
     SetClock,
     Tick,
 )
-from playground.core.adversary import corrupted, made
-from playground.core.capacity import require_room
-from playground.core.choices import ONE, chosen, open_at, require_decided
-from playground.core.clocks import TRUE, Time
+from playground.core.adversary import as_forged, corrupted
+from playground.core.capacity import require_capacity
+from playground.core.choices import ONE_AT_A_TIME, chosen, pending_at, require_decided
+from playground.core.clocks import PERFECT, Time
 from playground.core.errors import Discarded, HandlerFailed, NotEnabled
 from playground.core.faults import (
-    barred,
     crashed,
+    delivery_block,
+    dropped_by_partition,
     require_known,
     require_up,
-    swallowed,
     time_of,
     unknown,
     without,
@@ -110,7 +110,7 @@ def started(nodes: Sequence[Role], model: Model, observed: Iterable[Observation[
         nodes=Map((node.pid, node) for node in nodes),
         network=Fifo() if model.fifo else Bag(),
         ghosts=tuple(o.none for o in rules.observed),
-        time=Time(Map((pid, TRUE) for pid in pids)) if model.timing == "timed" else None,
+        time=Time(Map((pid, PERFECT) for pid in pids)) if model.timing == "timed" else None,
     )
     node_steps: list[NodeStep] = []
     for node in nodes:
@@ -140,7 +140,7 @@ def perform(world: World, action: Action) -> Step:
         case Ask(pid, what):
             require_up(world, pid)
             require_decided(world, pid)
-            return _react(asked(world, action), pid, what, path=_takes(world.nodes[pid], what))
+            return _react(asked(world, action), pid, what, path=_input_path(world.nodes[pid], what))
         case Drop(envelope):
             return Step(replace(world, network=world.network.take(envelope)))
         case Duplicate(envelope):
@@ -156,17 +156,17 @@ def perform(world: World, action: Action) -> Step:
             return _inject(rest, replace(envelope, message=message))
         case Crash(pid, None):
             require_up(world, pid)
-            return Step(_down(world, pid, world.nodes[pid]))
+            return Step(_crash(world, pid, world.nodes[pid]))
         case Crash(pid, after):
             require_up(world, pid)
-            return Step(replace(world, fuses=world.fuses | {pid: after or 0}))
+            return Step(replace(world, crash_points=world.crash_points | {pid: after or 0}))
         case Recover(pid, amnesia):
             return _recover(world, pid, amnesia)
         case Cut(links):
             return _cut(world, links)
         case Heal(links):
-            mended = world.cuts if links is None else links
-            return Step(replace(world, cuts=world.cuts - mended))
+            healed = world.cuts if links is None else links
+            return Step(replace(world, cuts=world.cuts - healed))
         case Corrupt(pid, strategy):
             require_known(world, pid)
             return Step(corrupted(world, pid, strategy))
@@ -191,11 +191,11 @@ def _tick(world: World) -> Step:
     result = Step(world, lost=lost)
     for pid in world.rules.pids:
         if pid not in world.down:
-            heard = _react(result.world, pid, TickEvent())
-            node_steps = result.node_steps + heard.node_steps
-            sent, lost = result.sent + heard.sent, result.lost + heard.lost
-            discarded = result.discarded + heard.discarded
-            result = Step(heard.world, node_steps, sent, lost, discarded=discarded)
+            ticked = _react(result.world, pid, TickEvent())
+            node_steps = result.node_steps + ticked.node_steps
+            sent, lost = result.sent + ticked.sent, result.lost + ticked.lost
+            discarded = result.discarded + ticked.discarded
+            result = Step(ticked.world, node_steps, sent, lost, discarded=discarded)
     return result
 
 
@@ -212,7 +212,7 @@ def _elapse(world: World, by: Instant) -> Step:
 
 
 def _deliver(world: World, envelope: Envelope) -> Step:
-    if why := barred(world, envelope):
+    if why := delivery_block(world, envelope):
         raise NotEnabled(f"{envelope} can't arrive: {why}")
     rest = replace(world, network=world.network.take(envelope))
     auth = world.rules.model.auth
@@ -231,8 +231,8 @@ def _react(world: World, pid: Pid, event: Event, *src: Pid, path: Path = ()) -> 
 def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     """Run one atomic step of a node: the handler, then its messages to itself."""
     before = world.nodes[pid]
-    if pid in world.fuses:
-        return _burn(world, pid, event, call)
+    if pid in world.crash_points:
+        return _run_until_crash(world, pid, event, call)
     clock = world.time.local(pid) if world.time else None
     if not world.tampered:
         node_steps = handled(before, event, call, clock)
@@ -249,12 +249,14 @@ def _run(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         return Step(world, discarded=(Discarded(pid, event, in_plain_words(cause)),))
 
 
-def _takes(node: Role, asked: Input) -> Path:
+def _input_path(node: Role, asked: Input) -> Path:
     """Return the path to the highest layer that handles this input."""
     path = taker(node, type(asked))
     if path is not None:
         return path
-    raise NotEnabled(f"{node.pid} is {_a(node)}, which does not accept {type(asked).__name__}")
+    raise NotEnabled(
+        f"{node.pid} is {_with_article(node)}, which does not accept {type(asked).__name__}"
+    )
 
 
 def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> Step:
@@ -276,7 +278,7 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 path = effect.path
                 envelope = Envelope(pid, to, effect.message, at=now, path=path)
                 sent.append(envelope)
-                if world.cuts and swallowed(world, envelope):
+                if world.cuts and dropped_by_partition(world, envelope):
                     lost.append(envelope)
                 else:
                     try:
@@ -290,14 +292,14 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
                 timers -= {(pid, effect.timer)}
                 time = time and time.unset(pid, effect.timer)
             elif isinstance(effect, Choose):
-                if open_at(effect.options[0].path, pid, timers):
-                    raise HandlerFailed(pid, node_step.event, ValueError(ONE))
+                if pending_at(effect.options[0].path, pid, timers):
+                    raise HandlerFailed(pid, node_step.event, ValueError(ONE_AT_A_TIME))
                 choosing |= {pid}
                 timers |= {(pid, option) for option in effect.options}
                 for option in effect.options:
                     time = time and time.set(pid, SetTimer(option))
     if world.rules.model.capacity is not None:
-        require_room(world, sent)
+        require_capacity(world, sent)
     spoken = world.spoken
     if (auth := world.rules.model.auth) in ("mac", "sig"):
         spoken |= _signed(node_steps, auth)
@@ -336,11 +338,11 @@ def observe(world: WorldView, node_steps: list[NodeStep]) -> tuple[Any, ...]:
     return ghosts
 
 
-def _burn(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
+def _run_until_crash(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
     """Run a step up to the node's crash point, then crash the node."""
-    left = world.fuses[pid]
-    unlit = replace(world, fuses=world.fuses.without(pid))
-    whole = _run(unlit, pid, event, call)
+    left = world.crash_points[pid]
+    cleared = replace(world, crash_points=world.crash_points.without(pid))
+    whole = _run(cleared, pid, event, call)
     done: list[NodeStep] = []
     disk = world.nodes[pid]
     for node_step in whole.node_steps:
@@ -352,11 +354,11 @@ def _burn(world: World, pid: Pid, event: Event | None, call: LayerCall) -> Step:
         left -= len(effects)
         if not left:
             break
-    cut_short = _apply(unlit, pid, disk, done)
-    return replace(cut_short, world=_down(cut_short.world, pid, disk), discarded=whole.discarded)
+    cut_short = _apply(cleared, pid, disk, done)
+    return replace(cut_short, world=_crash(cut_short.world, pid, disk), discarded=whole.discarded)
 
 
-def _down(world: World, pid: Pid, node: Role) -> World:
+def _crash(world: World, pid: Pid, node: Role) -> World:
     """Crash the node, and record the crash in traces."""
     last = NodeStep(pid, Crashed(), node, node, ())
     return replace(crashed(world, pid, node), ghosts=observe(world, [last]))
@@ -376,13 +378,13 @@ def _cut(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
     for pid in sorted({pid for link in links for pid in link}):
         require_known(world, pid)
     world = replace(world, cuts=world.cuts | links)
-    lost = tuple(e for e in world.network if swallowed(world, e))
+    lost = tuple(e for e in world.network if dropped_by_partition(world, e))
     return Step(without(world, lost), lost=lost)
 
 
 def _inject(world: World, wanted: Envelope) -> Step:
     """Put a forgery in flight.  One with a bad tag reaches no handler, so it excuses no failure."""
-    forgery = made(world, wanted)
+    forgery = as_forged(world, wanted)
     return _put(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 
 
@@ -392,6 +394,6 @@ def _put(world: World, envelope: Envelope) -> Step:
     return Step(replace(world, network=world.network.put(envelope)), sent=(envelope,))
 
 
-def _a(role: Role) -> str:
+def _with_article(role: Role) -> str:
     name = type(role).__name__.lower()
     return f"an {name}" if name[0] in "aeiou" else f"a {name}"

@@ -87,7 +87,7 @@ class WorldView:
         raise NotImplementedError("this view has no network")
 
 
-def moving(observed: Iterable[Observation[Any]]) -> list[int]:
+def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:
     """Return the indices of the observations of messages in flight."""
     return [i for i, o in enumerate(observed) if isinstance(o, InFlight)]
 
@@ -99,7 +99,7 @@ class World(WorldView, Record, cache_hash=True):
     timers: frozenset[tuple[Pid, Timer]] = frozenset()
     down: frozenset[Pid] = frozenset()
     cuts: frozenset[Link] = frozenset()
-    fuses: Map[Pid, int] = Map()  # by node: effects of its next step before it crashes
+    crash_points: Map[Pid, int] = Map()  # effects of a node's next step before it crashes
     ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
     corrupt: frozenset[Pid] = frozenset()
     time: Time | None = None  # in timed worlds only
@@ -111,3 +111,8 @@ class World(WorldView, Record, cache_hash=True):
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         kind = messages.kind
         return [(e.src, e.dst, e.message) for e in self.network if isinstance(e.message, kind)]
+
+    @property
+    def fuses(self) -> Map[Pid, int]:
+        """The former name of `crash_points`, which users' tests can reach from a search result."""
+        return self.crash_points

@@ -267,9 +267,9 @@ def _crashes_after_all(session: Session, first: int, last: int) -> int:
     for step, result in history.walk(first + 1, last):
         again = isinstance(history.deed(step), CrashInStep)
         before = history.at(step - 2 if again else step - 1).world
-        burnt = again or any(each.pid in before.fuses for each in result.step.node_steps)
+        burnt = again or any(each.pid in before.crash_points for each in result.step.node_steps)
         if burnt and result.action is not None:
-            whole = perform(replace(before, fuses=Map()), result.action)
+            whole = perform(replace(before, crash_points=Map()), result.action)
             count += _effects(whole) == _effects(result.step)
     return count
 

@@ -28,7 +28,7 @@ def count_lies(history: History, first: int, last: int) -> int:
         if isinstance(history.deed(step), CrashInStep):  # repeats the previous step, cut short
             lies.pop(step - 1, None)
         else:
-            before = replace(world, nodes=world.nodes | honest, fuses=Map())
+            before = replace(world, nodes=world.nodes | honest, crash_points=Map())
         world = result.state.world
         if isinstance(action, Corrupt):
             if action.strategy is not None:

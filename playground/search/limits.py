@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from playground.core import Ask, World
-from playground.core.assumptions import bearable
+from playground.core.assumptions import tolerated_traitors
 from playground.core.crash_bounds import total
-from playground.core.world import moving
+from playground.core.world import in_flight_indices
 from playground.protocol.detector import Oracle
 from playground.search.faults import EVERY_POINT, Faults
 from playground.search.liveness.perfect_detector import beliefs
@@ -57,7 +57,7 @@ def sets_timers(result: Result) -> bool:
 
 def _nodes(start: World, faults: Faults) -> Iterator[str]:
     model, crashes = start.rules.model, total(faults.crashes)
-    allowed = model.crashes + max(0, bearable(start) - len(start.corrupt))
+    allowed = model.crashes + max(0, tolerated_traitors(start) - len(start.corrupt))
     # The model bounds the nodes that are down at once: with recovery, crashes are unlimited.
     if allowed and not isinstance(faults.crashes, int):
         for role, most in faults.crashes.items():
@@ -68,7 +68,7 @@ def _nodes(start: World, faults: Faults) -> Iterator[str]:
         yield _count(faults.crash_points or 0, "crash point") + " per step"
     if model.recovery and faults.recoveries < crashes + len(start.down):
         yield _count(faults.recoveries, "recovery", "recoveries")
-    if len(start.corrupt) < bearable(start):
+    if len(start.corrupt) < tolerated_traitors(start):
         yield _count(len(start.corrupt), "traitor")
     if faults.forgeries != 0:
         some = "forgeries" if faults.forgeries is None else _forgeries(faults.forgeries)
@@ -81,7 +81,7 @@ def _links(start: World, faults: Faults, copies: bool, liveness: bool) -> Iterat
     model = start.rules.model
     # Where nothing waits for a message, its loss is covered by the runs in which it never arrives.
     waits = model.fifo or model.capacity or model.timing == "rounds" or model.delay is not None
-    if "lossy" in model.links and (waits or liveness or moving(start.rules.observed)):
+    if "lossy" in model.links and (waits or liveness or in_flight_indices(start.rules.observed)):
         yield _count(faults.drops, "loss", "losses")
     if "duplicating" in model.links and not copies:
         yield _count(faults.duplicates, "duplicate")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.core import World
 from playground.core.crash_bounds import budgets as crash_budgets
-from playground.core.world import moving
+from playground.core.world import in_flight_indices
 from playground.protocol import Property
 from playground.protocol.observations import InFlight, Trace
 from playground.search.errors import SearchError
@@ -38,11 +38,13 @@ def refuse_nonsense(start: World, faults: Faults, bounds: Bounds, copies: bool) 
     if faults.forgeries != 0 and not faults.forgeable:
         raise SearchError("there is nothing to forge: the protocol offers no finite forgeries")
     model = start.rules.model
-    if faults.forgeries is None and (model.fifo or model.capacity or moving(start.rules.observed)):
+    if faults.forgeries is None and (
+        model.fifo or model.capacity or in_flight_indices(start.rules.observed)
+    ):
         raise SearchError("messages in flight matter in this model, so forgeries need a bound")
     if copies and start.rules.model.capacity:
         raise SearchError("links have a limited capacity, so duplicates need a bound")
-    if copies and moving(start.rules.observed):
+    if copies and in_flight_indices(start.rules.observed):
         raise SearchError("a property counts messages in flight, so duplicates need a bound")
     if copies and model.fifo:
         raise SearchError("links are FIFO, so duplicates need a bound")

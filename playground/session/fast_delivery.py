@@ -15,10 +15,10 @@ from collections.abc import Mapping, Sequence
 from msgspec.structs import astuple
 
 from playground.core import Envelope
-from playground.core.monitor import Change, Monitor, news
+from playground.core.monitor import Change, Monitor, changed_observations
 from playground.core.network import Bag
 from playground.core.step import observe
-from playground.core.world import WorldView, moving
+from playground.core.world import WorldView, in_flight_indices
 from playground.persistent import PersistentMap
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.events import Effect, Emit, Send, Write
@@ -34,10 +34,12 @@ from playground.values import Map, replace
 def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
     """Start a batch from this state, or return None if the world does not support batches."""
     world = state.world
-    unusual = world.cuts or world.fuses or world.time or world.rules.model.auth in ("mac", "sig")
+    unusual = (
+        world.cuts or world.crash_points or world.time or world.rules.model.auth in ("mac", "sig")
+    )
     model = world.rules.model
     shaped = model.capacity or model.graph or world.rules.memory
-    more = shaped or world.tampered or world.programs or moving(world.rules.observed)
+    more = shaped or world.tampered or world.programs or in_flight_indices(world.rules.observed)
     ordered = not isinstance(world.network, Bag)
     return None if unusual or more or ordered else Stretch(state, monitor)
 
@@ -163,8 +165,8 @@ class Stretch:
         seen: Sequence[int] = ()
         if ghosts := stage.ghosts:
             stage.ghosts = observe(stage, [NodeStep(pid, message, before, after, effects)])
-            seen = news(ghosts, stage.ghosts)
-        verdicts = self._monitor.judge(earlier, stage, Change(((before, after),), seen))
+            seen = changed_observations(ghosts, stage.ghosts)
+        verdicts = self._monitor.check(earlier, stage, Change(((before, after),), seen))
         for p, verdict in verdicts:
             if bool(verdict) != (p.kind != "eventually" or p.name in self._start.goals):
                 self._start = judge(replace(self._start, step=self.step), verdicts)

@@ -10,7 +10,7 @@ from playground.core import Crash, Elapse, Fire, Recover, SetClock, Tick, World,
 from playground.core.assumptions import unsent
 from playground.core.choices import options
 from playground.core.crash_bounds import Crashes, budget_of, budgets
-from playground.core.enabled import next_inputs, no_room, until_due
+from playground.core.enabled import capacity_block, next_inputs, until_due
 from playground.core.world import WorldView
 from playground.protocol import Instant, Pid, Timer
 from playground.session.state import InFlightMessage, State
@@ -136,7 +136,7 @@ def ripe(state: Present) -> list[tuple[Pid, Timer]]:
         timers = frozenset(t for t in timers if state.fired.get(t, 0) <= state.ticked)
     if state.world.rules.model.capacity is not None and isinstance(state.world, World):
         world = state.world
-        timers = frozenset(t for t in timers if no_room(world, Fire(*t)) is None)
+        timers = frozenset(t for t in timers if capacity_block(world, Fire(*t)) is None)
     return sorted(timers, key=lambda t: (state.fired.get(t, 0), repr(t)))
 
 

@@ -73,7 +73,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
     world = session.world
     cut: dict[Pid, int] = {}
     for action in actions:
-        fused = set(world.fuses)
+        fused = set(world.crash_points)
         world = core_step(world, action)
         if isinstance(action, Crash) and action.after is not None:
             cut[action.pid] = action.after
@@ -82,7 +82,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
             flight = _flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
-        crashing = [pid for pid in cut if pid in fused and pid not in world.fuses]
+        crashing = [pid for pid in cut if pid in fused and pid not in world.crash_points]
         # Only one node can interrupt a step retroactively. In a tick, the others are armed first.
         crashing.sort(key=session.just_ran)
         for pid in crashing[:-1]:

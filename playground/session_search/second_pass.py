@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 
-from playground.core.assumptions import bearable
+from playground.core.assumptions import tolerated_traitors
 from playground.search.driver import Driver, Finding, Start
 from playground.search.result import together
 from playground.session.session import Session
@@ -59,7 +59,7 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
 
 def _states_per_start(starts: list[Start], given: int | None) -> int:
     states = 1 + STATES // len(starts) if given is None else given
-    if not all(0 < len(start.world.corrupt) <= bearable(start.world) for start in starts):
+    if not all(0 < len(start.world.corrupt) <= tolerated_traitors(start.world) for start in starts):
         return states
     forgeries = sum(len(start.faults.forgeable) for start in starts)
     return min(states, 1 + max(TOLERATED_WORK, given or 0) // forgeries)

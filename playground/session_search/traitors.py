@@ -7,7 +7,7 @@ from itertools import chain, combinations, islice, product
 from typing import Any
 
 from playground.core import Corrupt, Envelope
-from playground.core.crash_bounds import some as nodes_of
+from playground.core.crash_bounds import require_members as nodes_of
 from playground.protocol import Map, Message, Pid
 from playground.session.session import Session
 from playground.session_search.forging import forged

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from operator import is_
 
 from playground.core import Crash, Envelope, World
-from playground.core.assumptions import bearable, counted
+from playground.core.assumptions import counted, tolerated_traitors
 from playground.core.clocks import Time
 from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Model, Pid, Property, Role, Timer
@@ -108,7 +108,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         timers=timer_views(pid, before, now),
         decision=say(decision.output) if decision else "",
         since=say(last.output) if decision and last and last.step > decision.step else "",
-        crash_after=now.world.fuses.get(pid),
+        crash_after=now.world.crash_points.get(pid),
         corrupt=pid in now.world.corrupt,
         clock=_clock(now.world.time, pid) if now.world.time else "",
         moved=moved,
@@ -160,7 +160,7 @@ class NodeViews:
         old, new = before.world, now.world
         rest = (
             *(old.timers, new.timers, old.programs, new.programs),
-            *(now.told, new.fuses, new.corrupt, new.time, now.clock, new.cuts),
+            *(now.told, new.crash_points, new.corrupt, new.time, now.clock, new.cuts),
         )
         last = session.history.at(max(now.step - 1, 0)).world
         moved = _moved(last, new)
@@ -415,7 +415,7 @@ def assumptions(world: World) -> str:
     crashes = f"crashes {down}/{model.crashes}"
     if model.byzantine and down > model.crashes:  # extra crashes count as Byzantine
         faulty = len((world.down | world.corrupt).intersection(counted(world)))
-        crashes = f"faulty {faulty}/{model.crashes + bearable(world)}"
+        crashes = f"faulty {faulty}/{model.crashes + tolerated_traitors(world)}"
     parts = [model.timing, links, crashes, *spent(world)]
     if model.auth != "channel":
         parts.append(f"auth {model.auth}")
@@ -429,7 +429,7 @@ def spent(world: World) -> list[str]:
     model, liars = world.rules.model, len(world.corrupt.intersection(counted(world)))
     parts = []
     if model.byzantine or liars:
-        parts.append(f"byzantine {liars}/{bearable(world)}{_enough(model, world, liars)}")
+        parts.append(f"byzantine {liars}/{tolerated_traitors(world)}{_enough(model, world, liars)}")
     if world.time is not None:
         parts.append(f"time {short(world.time.now)}")
     return parts

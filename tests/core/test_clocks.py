@@ -23,7 +23,7 @@ from playground.core import (
     step,
 )
 from playground.core.assumptions import breaches
-from playground.core.clocks import TRUE, Clock
+from playground.core.clocks import PERFECT, Clock
 from playground.core.enabled import until_due
 from playground.core.monitor import Monitor
 from playground.core.ranks import canonical
@@ -122,8 +122,10 @@ def test_a_clock_shows_a_time_exactly_when_it_says(
 @given(now=times)
 def test_the_true_clock_shows_what_its_equal_computes(now: Instant) -> None:
     other = Clock()
-    assert other == TRUE and other is not TRUE
-    assert (TRUE.shows(now), TRUE.when(now)) == (other.shows(now), other.when(now)) == (now, now)
+    assert other == PERFECT and other is not PERFECT
+    assert (
+        (PERFECT.shows(now), PERFECT.when(now)) == (other.shows(now), other.when(now)) == (now, now)
+    )
 
 
 def test_a_clock_that_stands_still_never_shows_a_later_time() -> None:

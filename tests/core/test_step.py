@@ -392,7 +392,7 @@ def test_a_crash_point_lets_the_first_effects_pass(
     k: int, log: tuple[int, ...], in_flight: list[str]
 ) -> None:
     world = after(ASKED, Crash("p2", after=k), Deliver(ping()))
-    assert world.down == {"p2"} and world.fuses == {}
+    assert world.down == {"p2"} and world.crash_points == {}
     assert (node(world, "p2").log, node(world, "p2").seen) == (log, frozenset())
     assert flying(world) == in_flight
 
@@ -460,7 +460,9 @@ def test_a_cut_that_drops_swallows_what_is_in_flight_and_what_is_sent() -> None:
 
 ACTIONS = st.lists(
     st.tuples(
-        st.sampled_from(["deliver", "drop", "duplicate", "crash", "recover", "ask", "cut", "fuse"]),
+        st.sampled_from(
+            ["deliver", "drop", "duplicate", "crash", "recover", "ask", "cut", "point"]
+        ),
         st.integers(0, 99),
     ),
     max_size=25,
@@ -478,7 +480,7 @@ def meddled(world: World, choices: Iterable[tuple[str, int]]) -> World:
             "drop": Drop(envelope),
             "duplicate": Duplicate(envelope),
             "crash": Crash(pid),
-            "fuse": Crash(pid, which % 4),
+            "point": Crash(pid, which % 4),
             "recover": Recover(pid, amnesia=which % 2 == 0),
             "ask": Ask(pid, Go(which)),
             "cut": Heal() if which % 4 == 0 else Cut(link(pid, everybody[(which + 1) % 3])),

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Ask, Corrupt, Envelope, Forge, Tick, World, step
-from playground.core.assumptions import bearable
+from playground.core.assumptions import tolerated_traitors
 from playground.protocol import Pid
 from playground.protocol.byzantine import Command, Decided, Value
 from playground.session.session import Session
@@ -289,7 +289,7 @@ def test_the_theory_bears_less_than_a_third_of_traitors_and_no_more_than_m(
     n: int, m: int, bound: int
 ) -> None:
     run = session("synchronous/om", {"n": n, "m": m})
-    assert bearable(run.world) == bound
+    assert tolerated_traitors(run.world) == bound
 
 
 def test_only_the_first_word_counts_and_only_of_its_sender_in_its_round() -> None:

@@ -142,7 +142,7 @@ def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
             if pid not in world.down:
                 yield Crash(pid), _spend(left, crashes=left.crashes - 1)
                 for k in range(left.crash_points or 0):
-                    if pid not in world.fuses:
+                    if pid not in world.crash_points:
                         yield Crash(pid, k), _spend(left, crashes=left.crashes - 1)
     if left.recoveries:
         for pid in sorted(world.down):

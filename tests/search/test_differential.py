@@ -45,7 +45,7 @@ def candidates(world, left, copies, random):
         yield Drop(e), "" if unsent(world, e) else "drops"
         yield Duplicate(e), "" if copies else "duplicates"
     pid = random.choice(world.rules.pids)
-    if pid not in world.rules.memory and pid not in world.fuses:
+    if pid not in world.rules.memory and pid not in world.crash_points:
         yield Crash(pid, random.choice([None, *range(6)])), "crashes"
     yield Recover(pid), "recoveries"
     yield SetClock(pid, 1 + random.choice([-1, 1]) * world.rules.model.drift), "drifts"

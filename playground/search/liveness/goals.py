@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from playground.core import World
-from playground.core.assumptions import bearable, counted
+from playground.core.assumptions import counted, tolerated_traitors
 from playground.core.crash_bounds import total
 from playground.protocol import Clash, Property
 from playground.search.exhaustive.breadth_first import Search
@@ -91,7 +91,7 @@ def dead_end(
     behaviour = Behaviour(start)
     clock = time.monotonic()
     model = start.rules.model
-    allowed = model.crashes + max(0, bearable(start) - len(start.corrupt))
+    allowed = model.crashes + max(0, tolerated_traitors(start) - len(start.corrupt))
     down = len(start.down.intersection(counted(start)))
     if total(faults.crashes) + down > allowed >= down:
         inside = _searched(behaviour, goal, faults, bounds, copies, progress, clock, allowed)

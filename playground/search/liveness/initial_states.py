@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 from playground.core import Action, Ask, Crash, World, perform, step
-from playground.core.crash_bounds import mortal
+from playground.core.crash_bounds import crashable
 from playground.protocol import Pid
 from playground.protocol.observations import NodeStep
 from playground.search.faults import Faults
@@ -28,7 +28,7 @@ def begun(start: World, faults: Faults) -> Iterator[InitialState]:
     """
     asks = [action for action in faults.extra if isinstance(action, Ask)]
     yield _asked(InitialState(start), asks)
-    able = mortal(start, faults.crashes)
+    able = crashable(start, faults.crashes)
     for n, ask in enumerate(asks) if able else ():
         before = _asked(InitialState(start), asks[:n])
         if ask.pid not in able - before.world.down - before.world.corrupt:

@@ -71,7 +71,7 @@ class Body(NamedTuple):
     role: Role
     timers: frozenset[Timer] = frozenset()
     down: bool = False
-    fuse: int | None = None
+    crash_point: int | None = None
     clock: Clock | None = None
     due: frozenset[Due] = frozenset()
     program: Program | None = None
@@ -219,9 +219,9 @@ class Behaviour:
         self._reactions[i].clear()
         self._asked = [question for question in self._asked if question[0] != i]
 
-    def fused(self, i: int, body: int, after: int) -> int:
+    def with_crash_point(self, i: int, body: int, after: int) -> int:
         """Return the same state with a crash point after `after` effects of the next step."""
-        return self.body_id(i, self.bodies[i][body]._replace(fuse=after))
+        return self.body_id(i, self.bodies[i][body]._replace(crash_point=after))
 
     def parts(self, i: int, body: int, role: type[R]) -> list[tuple[R, bool]]:
         """Return the node and its layers that have this role, each with whether it is down."""
@@ -265,7 +265,7 @@ class Behaviour:
             timers=frozenset((pid, timer) for timer in body.timers),
             down=others | {pid} if body.down else others,
             cuts=start.cuts,
-            fuses=Map() if body.fuse is None else Map({pid: body.fuse}),
+            crash_points=Map() if body.crash_point is None else Map({pid: body.crash_point}),
             ghosts=self._unseen,
             corrupt=start.corrupt,
             tampered=start.tampered,
@@ -283,7 +283,7 @@ class Behaviour:
             world.nodes[pid],
             frozenset(timer for owner, timer in world.timers if owner == pid),
             pid in world.down,
-            world.fuses.get(pid),
+            world.crash_points.get(pid),
             *_times(world, pid),
             world.programs.get(pid),
         )
@@ -320,7 +320,7 @@ class Behaviour:
         self, i: int, body: Body, action: Action, now: Instant | None, steps: tuple[NodeStep, ...]
     ) -> bool:
         """Return whether running the handlers again gives the same steps."""
-        if isinstance(action, Deliver) and steps and now is None and body.fuse is None:
+        if isinstance(action, Deliver) and steps and now is None and body.crash_point is None:
             with suppress(HandlerFailed):
                 return tuple(delivery_steps(body.role, action.envelope)) == steps
             return False
@@ -328,7 +328,7 @@ class Behaviour:
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
         """Check cheaply whether a delivery has no effect, which is true of most in a proof."""
-        if arrival not in self._ignored or body.fuse is not None or self.start.tampered:
+        if arrival not in self._ignored or body.crash_point is not None or self.start.tampered:
             return False
         if ignores(body.role, arrival.envelope, self._rules.observed):
             return True

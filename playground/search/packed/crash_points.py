@@ -38,7 +38,7 @@ def interrupted(
         needed |= joint and (k > 0 or isinstance(action, Tick))
         if not (needed or observed):
             continue
-        cut = behaviour.react(i, behaviour.fused(i, body, k), action, now)
+        cut = behaviour.react(i, behaviour.with_crash_point(i, body, k), action, now)
         if not behaviour.bodies[i][cut.body].down:
             return  # the node has no handler for this event
         if not needed:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from playground.core import Envelope, World
-from playground.core.adversary import made
+from playground.core.adversary import as_forged
 from playground.core.faults import require_known
 from playground.protocol import Signed
 from playground.protocol.crypto import needed, seal
@@ -32,4 +32,4 @@ def forged(world: World, wanted: Envelope) -> Envelope:
     """Return the envelope as the adversary can forge it. Raises NotEnabled."""
     require_known(world, wanted.src)
     require_known(world, wanted.dst)
-    return made(world, wanted)
+    return as_forged(world, wanted)

@@ -9,7 +9,7 @@ from playground.core import Action, Ask, Crash, Forge, Recover, SetClock, World
 from playground.core import network as core
 from playground.core.clocks import Time
 from playground.core.crash_bounds import budgets as crash_budgets
-from playground.core.world import moving
+from playground.core.world import in_flight_indices
 from playground.protocol import Instant, Pid, Role
 from playground.search.errors import SearchError
 from playground.search.faults import Faults
@@ -60,7 +60,7 @@ class Layout:
         self.at_once = copies and self.missed  # duplicates are delivered on creation
         merging = goal and "duplicating" in start.rules.model.links
         self.capacity = start.rules.model.capacity
-        observed = moving(start.rules.observed)
+        observed = in_flight_indices(start.rules.observed)
         self.counted = bool(observed or self.capacity)  # the messages in flight matter
         merging = (copies or merging) and self.missed
         self.merges = merging and not self.counted  # equal messages in flight count as one
@@ -120,7 +120,9 @@ class Layout:
             timers=frozenset((pid, t) for pid, body in each for t in body.timers),
             down=frozenset(pid for pid, body in each if body.down),
             cuts=self.start.cuts,
-            fuses=Map((pid, body.fuse) for pid, body in each if body.fuse is not None),
+            crash_points=Map(
+                (pid, body.crash_point) for pid, body in each if body.crash_point is not None
+            ),
             ghosts=self.behaviour.ghosts(facts, self.told(packed)),
             corrupt=self.start.corrupt,
             tampered=self.start.tampered,

@@ -350,7 +350,7 @@ class Space(Layout):
         elif (budget := self._crash[i]) is not None and bits & budget.mask:
             cost = -(1 << budget.at)
             yield self._local(i, bits, number, Crash(pid), cost)
-            if self._presets and body.fuse is None:
+            if self._presets and body.crash_point is None:
                 for k in range(self.faults.crash_points or 0):
                     yield self._local(i, bits, number, Crash(pid, k), cost)
 

@@ -114,7 +114,7 @@ class Prover:
 def _require_fit(space: Space) -> None:
     """Raise Unfit if it matters when, or how often, a message arrives."""
     faults, start = space.faults, space.start
-    failures = total(faults.crashes) or faults.drops or start.down or start.fuses
+    failures = total(faults.crashes) or faults.drops or start.down or start.crash_points
     ordered = not all(isinstance(action, Ask) for action in faults.extra)
     obstacles = {
         "FIFO links": space.fifo,

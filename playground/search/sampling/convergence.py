@@ -53,7 +53,7 @@ class Stall(NamedTuple):
 def stall(run: Run, limits: Limits) -> Stall | None:
     """Stop the faults and return a goal that stays unreached.  The result depends on the run alone,
     so the shrinker can repeat it."""
-    if any(run.body(pid).fuse is not None for pid in run.pids):
+    if any(run.body(pid).crash_point is not None for pid in run.pids):
         return None
     adversary = Adversary(run, limits, Random(0))
     for pid in run.pids:

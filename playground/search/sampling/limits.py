@@ -7,8 +7,8 @@ replayed against it. The core has no rules for oracles; those here match the liv
 from __future__ import annotations
 
 from playground.core import Action, Ask, Crash, Drop, Duplicate, Elapse, Envelope, Forge, Recover
-from playground.core.assumptions import bearable, counted
-from playground.core.world import moving
+from playground.core.assumptions import counted, tolerated_traitors
+from playground.core.world import in_flight_indices
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
@@ -46,10 +46,15 @@ class Limits:
         self.model = start.rules.model
         self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
         self.counted = frozenset(counted(start)).intersection(self.processes)
-        self.byzantine = bearable(start)
+        self.byzantine = tolerated_traitors(start)
         self.crashes = self.model.crashes or int(_survives_reboots(plan))
         model, rules = self.model, start.rules
-        noticed = model.fifo or model.capacity or model.makes("synchrony") or moving(rules.observed)
+        noticed = (
+            model.fifo
+            or model.capacity
+            or model.makes("synchrony")
+            or in_flight_indices(rules.observed)
+        )
         self.replays = "duplicating" in model.links and not (noticed or rules.memory)
         self.takers: dict[type[Input], list[Pid]] = {
             kind: pids
@@ -88,7 +93,7 @@ class Limits:
 
     def _may_crash(self, run: Run, pid: Pid) -> bool:
         # One crash point at a time: the notation cannot cut one step short at two nodes.
-        if pid not in self.processes or any(run.body(p).fuse is not None for p in run.pids):
+        if pid not in self.processes or any(run.body(p).crash_point is not None for p in run.pids):
             return False
         down = len((run.down | {pid}) & self.counted - run.corrupt)
         spare = max(0, self.byzantine - len(run.corrupt & self.counted))

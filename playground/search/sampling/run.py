@@ -27,9 +27,9 @@ from playground.core import (
     Replay,
     Tick,
 )
-from playground.core.adversary import may_lie
+from playground.core.adversary import is_byzantine
 from playground.core.capacity import first_overfull
-from playground.core.world import moving
+from playground.core.world import in_flight_indices
 from playground.protocol import Choice, Instant, Pid
 from playground.protocol.observations import Trace
 from playground.protocol.roles import taker
@@ -70,7 +70,7 @@ class Runner:
         observed = self.start.rules.observed
         self.sets = [k for k, o in enumerate(observed) if not isinstance(o, Trace)]
         self.traces = [(k, o) for k, o in enumerate(observed) if isinstance(o, Trace)]
-        self.observes_network = bool(moving(observed))
+        self.observes_network = bool(in_flight_indices(observed))
         self._agendas: dict[tuple[Pid, int], Agenda] = {}
         self._forgeries: dict[tuple[Envelope, frozenset[Pid]], Forgery] = {}
 
@@ -207,7 +207,7 @@ class Run:
             case Forge(e):
                 return self.runner.forgery(e, self.corrupt).needs <= self.spoken
             case Crash(pid):
-                return pid not in self.down and self.body(pid).fuse is None
+                return pid not in self.down and self.body(pid).crash_point is None
             case Recover(pid):
                 return pid in self.down and self._fits(action)
             case Tick() if any(map(self.reaches, self.network)):
@@ -311,7 +311,7 @@ class Run:
                 self._elapse(by)
                 return ()
             case Corrupt(pid, strategy):
-                self.tampered |= may_lie(self.body(pid).role, strategy)
+                self.tampered |= is_byzantine(self.body(pid).role, strategy)
                 self.corrupt |= {pid}
         return self._react(node_of(action), action)
 

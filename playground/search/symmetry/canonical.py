@@ -251,7 +251,7 @@ class Symmetry:
         state = text(renamed(fields, names)), sorted(map(text, renamed(body.timers, names)))
         facts = [sorted(text(renamed(f, names)) for f in kind) for kind in seen]
         times = body.clock, sorted(map(text, renamed(body.due, names)))
-        return repr((state, body.down, body.fuse, times, facts, messages))
+        return repr((state, body.down, body.crash_point, times, facts, messages))
 
     def _renamed(self, world: int, order: tuple[Pid, ...]) -> int:
         """Rename the members so that the k-th in `order` gets the k-th name."""

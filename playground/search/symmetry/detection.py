@@ -97,7 +97,7 @@ class Detected(Symmetry):
         expected = image(own.body), renamed(own.facts, names), renamed(own.told, names)
         sent = Counter(renamed_envelope(e, names) for e in own.sent)
         # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
-        cut_short = behaviour.bodies[i][body].fuse is not None
+        cut_short = behaviour.bodies[i][body].crash_point is not None
         lossy = cut_short and not (self.space.missed or self.space.counted)
         try:
             return any(
@@ -117,8 +117,8 @@ class Detected(Symmetry):
         behaviour = self.space.behaviour
         yield behaviour.react(i, body, action, now)
         state = behaviour.bodies[i][body]
-        if state.fuse is not None:
-            unlit = behaviour.body_id(i, state._replace(fuse=None))
+        if state.crash_point is not None:
+            unlit = behaviour.body_id(i, state._replace(crash_point=None))
             effects = behaviour.react(i, unlit, action, now).effects
             for k in (*self.space.faults.points(effects)[1:effects], effects):
-                yield behaviour.react(i, behaviour.fused(i, unlit, k), action, now)
+                yield behaviour.react(i, behaviour.with_crash_point(i, unlit, k), action, now)

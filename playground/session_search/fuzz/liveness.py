@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from playground.core import World
-from playground.core.world import moving
+from playground.core.world import in_flight_indices
 from playground.protocol import Property
 from playground.search.engine import run
 from playground.search.faults import Faults
@@ -81,6 +81,6 @@ def is_dead_end(world: World, goal: Property) -> bool:
     never = Property(goal.name, "always", lambda system: not goal(system), sees=goal.sees)
     model = world.rules.model
     # Unlimited duplicates only add runs, and they make retransmissions finite.
-    counts_messages = model.fifo or model.capacity or moving(goal.sees)
+    counts_messages = model.fifo or model.capacity or in_flight_indices(goal.sees)
     copies = bool(world.timers) and model.timing == "async" and not counts_messages
     return run(world, [never], Faults(), PROOF, copies=copies).complete

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 
 from playground.core import Ask, Corrupt, Envelope
-from playground.core.assumptions import bearable, counted
+from playground.core.assumptions import counted, tolerated_traitors
 from playground.protocol import Pid, Property, System
 from playground.search.sampling.inputs import Inputs
 from playground.search.sampling.limits import Limits
@@ -50,7 +50,7 @@ def plan(session: Session, scope: Scope) -> Plan:
     honest = [pid for pid in counted(world) if pid not in world.corrupt | world.rules.memory]
     traitors = {
         pid: list(session.protocol.strategies(type(world.nodes[pid])).values())
-        for pid in (honest if bearable(world) else ())
+        for pid in (honest if tolerated_traitors(world) else ())
     }
 
     @cache
