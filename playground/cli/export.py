@@ -116,9 +116,9 @@ def _verdicts(lanes: SideBySide) -> str:
 
 def as_svg(wanted: Exported) -> str:
     """Return the space-time diagram as SVG."""
-    from playground.exports.drawing import below_each_other
+    from playground.exports.drawing import stacked_svg
 
-    return below_each_other(wanted.sessions())
+    return stacked_svg(wanted.sessions())
 
 
 def as_mermaid(wanted: Exported) -> str:

@@ -125,7 +125,7 @@ def command(
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import tell
     from playground.histories.errors import BadHistory
-    from playground.histories.guarantees import judged as judge
+    from playground.histories.guarantees import check_guarantee as judge
     from playground.recordings.hints import hints
     from playground.recordings.jepsen import load
     from playground.text.errors import unknown

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.histories.history import UNKNOWN, Judgement, Operation
-from playground.histories.linear import Linearity
+from playground.histories.history import UNKNOWN, CheckResult, Operation
+from playground.histories.linear import LinearizabilityResult
 from playground.recordings.edn import Keyword, Symbol
 from playground.recordings.jepsen import Recording
 from playground.values import Map, text
@@ -15,11 +15,15 @@ def report(
     name: str,
     recording: Recording,
     guarantee: str,
-    judged: Judgement,
+    judged: CheckResult,
     seconds: float,
     hints: list[str],
 ) -> dict[str, Any]:
-    linear = judged if isinstance(judged, Linearity) else Linearity(None, prefix=judged.operations)
+    linear = (
+        judged
+        if isinstance(judged, LinearizabilityResult)
+        else LinearizabilityResult(None, prefix=judged.operations)
+    )
     verdict = {True: guarantee, False: f"not {guarantee}", None: "unknown"}
     return {
         "file": name,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from playground.cli.lincheck_json import native
 from playground.cli.out import say, shown
 from playground.histories.guarantees import GUARANTEES
-from playground.histories.history import Judgement
-from playground.histories.linear import Linearity
+from playground.histories.history import CheckResult
+from playground.histories.linear import LinearizabilityResult
 from playground.recordings.jepsen import Recording
 from playground.views.intervals import drawn, relevant
 
@@ -18,7 +18,7 @@ def tell(
     name: str,
     recording: Recording,
     guarantee: str,
-    judged: Judgement,
+    judged: CheckResult,
     seconds: float,
     hints: list[str],
 ) -> None:
@@ -33,7 +33,7 @@ def tell(
     else:
         say(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
         say(f"{judged.clash[:1].upper()}{judged.clash[1:]}.")
-        if isinstance(judged, Linearity):
+        if isinstance(judged, LinearizabilityResult):
             _beginning(recording, judged)
     for hint in hints:
         say(hint, "warn")
@@ -55,8 +55,8 @@ def _about(name: str, recording: Recording) -> None:
         say(f"The lines are not in time order, so :{recording.order} is used.")
 
 
-def _draw(recording: Recording, judged: Judgement) -> None:
-    operations = judged.prefix if isinstance(judged, Linearity) else judged.operations
+def _draw(recording: Recording, judged: CheckResult) -> None:
+    operations = judged.prefix if isinstance(judged, LinearizabilityResult) else judged.operations
     if not operations:
         return
     say()
@@ -68,7 +68,7 @@ def _draw(recording: Recording, judged: Judgement) -> None:
         say(f"Not drawn: {_counted(hidden, 'earlier or concurrent operation')}.")
 
 
-def _beginning(recording: Recording, judged: Linearity) -> None:
+def _beginning(recording: Recording, judged: LinearizabilityResult) -> None:
     clash = judged.prefix[-1]
     line = recording.lines[clash.responded or 0]
     about = f" on {native(clash.key)}" if clash.key is not None else ""

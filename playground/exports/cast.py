@@ -23,14 +23,14 @@ STEP, WORD = 0.8, 0.3
 
 def as_cast(playback: Playback, until: int | None = None) -> str:
     """Play the rest of the script, or up to `until`, and return the recording. Raises BadInput."""
-    now, told = 0.0, []
+    now, frames = 0.0, []
     for wait, row in _rows(playback, until):
-        told.append([round(now, 1), "o", f"{visible(plain(row)).rstrip()}\r\n"])
+        frames.append([round(now, 1), "o", f"{visible(plain(row)).rstrip()}\r\n"])
         now += wait
-    told.append([round(now, 1), "o", ""])  # the last row stays as long as it takes to read
+    frames.append([round(now, 1), "o", ""])  # the last row stays as long as it takes to read
     title = visible(playback.scenario.title)  # a player may put it into the title bar
     head = {"version": 2, "width": COLUMNS, "height": ROWS, "title": title}
-    return "".join(f"{json.dumps(part)}\n" for part in (head, *told))
+    return "".join(f"{json.dumps(part)}\n" for part in (head, *frames))
 
 
 def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]:
@@ -43,17 +43,17 @@ def _rows(playback: Playback, until: int | None) -> Iterator[tuple[float, Line]]
     lanes = Lanes.fit(session.world.rules.pids, COLUMNS, last)
     for played, steps in script:
         for paragraph in paragraphs(played.step.say):
-            yield from _told(paragraph)
+            yield from _paragraph_rows(paragraph)
         if played.taken:
             yield 0, lanes.head()
         for step in steps:
             yield STEP, clip_line(diagram_line(lanes, step, 0), COLUMNS)
         for paragraph in _question(played.step.ask):
-            yield from _told(paragraph)
+            yield from _paragraph_rows(paragraph)
         yield 0, line("")
 
 
-def _told(paragraph: Line) -> Iterator[tuple[float, Line]]:
+def _paragraph_rows(paragraph: Line) -> Iterator[tuple[float, Line]]:
     """Yield a paragraph's rows at once, followed by a pause long enough to read it."""
     *rows, last = wrap(paragraph, COLUMNS)
     yield from ((0, row) for row in rows)

@@ -25,7 +25,7 @@ PITCH, ROW, LEFT, TOP = 130, 30, 70, 60
 NEIGHBOURS = 40
 """The number of recent message labels that a new label is checked against for overlap."""
 
-LINE, BROAD = 15, 120
+LINE, PICTURE_COLUMNS = 15, 120
 """The line height in pixels and the maximum columns of the picture below the diagram."""
 
 LETTER = 7.3
@@ -74,10 +74,10 @@ STYLE = """\
 
 def as_text(session: Session, columns: int = 120) -> str:
     """Return the diagram as text: the node names, then one line per step so far."""
-    chronicle = StepLog(session)
+    log = StepLog(session)
     lanes = Lanes.fit(session.world.rules.pids, columns, session.state.step)
     rows = [lanes.head()]
-    rows += [diagram_line(lanes, chronicle[n], 0) for n in range(1, session.state.step + 1)]
+    rows += [diagram_line(lanes, log[n], 0) for n in range(1, session.state.step + 1)]
     if picture := captioned(session, columns):
         rows += [(), *picture]
     return "".join(f"{visible(plain(row)).rstrip()}\n" for row in rows)
@@ -85,10 +85,10 @@ def as_text(session: Session, columns: int = 120) -> str:
 
 def as_svg(session: Session, title: str) -> str:
     """Return the diagram as a self-contained SVG without scripts, for light and dark pages."""
-    return below_each_other({title: session})
+    return stacked_svg({title: session})
 
 
-def below_each_other(runs: Mapping[str, Session]) -> str:
+def stacked_svg(runs: Mapping[str, Session]) -> str:
     """Return one SVG that stacks the diagrams of several runs, each under its title."""
     drawings = {title: _Drawing(session) for title, session in runs.items()}
     width = max(drawing.width for drawing in drawings.values())
@@ -114,8 +114,8 @@ def below_each_other(runs: Mapping[str, Session]) -> str:
 class _Drawing:
     def __init__(self, session: Session) -> None:
         self.session = session
-        chronicle = StepLog(session)
-        self.moments = [chronicle[n] for n in range(1, session.state.step + 1)]
+        log = StepLog(session)
+        self.moments = [log[n] for n in range(1, session.state.step + 1)]
         self.pids = session.world.rules.pids
         words = (width(text) for pid, text in map(_mark, self.moments) if pid == self.pids[-1])
         beside = max(round(10 + max(words, default=0) * LETTER), PITCH // 2)
@@ -125,7 +125,7 @@ class _Drawing:
         longest = max((width(_note(m)) for m in self.moments), default=0)
         self.width = round(self.notes + longest * LETTER + 20)
         self.foot = TOP + ROW * (len(self.moments) + 2) - 6
-        self.picture = captioned(session, BROAD)
+        self.picture = captioned(session, PICTURE_COLUMNS)
         widest = max((len(plain(row)) for row in self.picture), default=0)
         self.width = max(self.width, round(LEFT + widest * LETTER))
         self.height = self.foot + 22 + LINE * (len(self.picture) + 1) * bool(self.picture)
@@ -164,8 +164,8 @@ class _Drawing:
             yield _line(*begin, *_between(begin, end, 0.9), "flying")
             names.setdefault(dst, []).append(flight.name)
         for pid, some in names.items():
-            told = clip(" ".join(some), int(PITCH / LETTER))
-            yield _text(self.x(pid), self.foot + 14, told, "dim", "middle")
+            label = clip(" ".join(some), int(PITCH / LETTER))
+            yield _text(self.x(pid), self.foot + 14, label, "dim", "middle")
 
     def _bands(self) -> Iterator[str]:
         """Shade each period from the start of a partition until its last link is restored."""
@@ -205,14 +205,14 @@ class _Drawing:
                 style = "band" if event.action in ("cut", "heal") else "pause"
                 yield _line(LEFT - 20, y, self.notes - 20, y, style)
             case action:
-                pid, told = _mark(moment)
+                pid, label = _mark(moment)
                 if pid and action in SIGNS:
                     sign = crash_sign(pid, moment.down) if action == "crash" else SIGNS[action]
                     yield _text(self.x(pid), y + 4, sign, "sign halo", "middle")
                 elif pid and action in ("ask", "fire", "choose"):
                     yield from self._ran(moment, pid)
                 if pid:
-                    yield _text(self.x(pid) + 10, y + 4, told, "halo")
+                    yield _text(self.x(pid) + 10, y + 4, label, "halo")
 
     def _ran(self, moment: DiagramStep, pid: Pid) -> Iterator[str]:
         """Draw a dot where a node took a step, or a cross if it crashed during the step."""
@@ -274,10 +274,10 @@ class _Drawing:
     def _sign(self, moment: DiagramStep) -> Spot | None:
         """Return the area that a step's symbol and text occupy on their lane."""
         event = moment.event
-        pid, told = (event.dst, "") if event.action == "deliver" else _mark(moment)
+        pid, label = (event.dst, "") if event.action == "deliver" else _mark(moment)
         if pid is None:
             return None
-        x, size = self.x(pid), 10 + width(told) * LETTER if told else 5
+        x, size = self.x(pid), 10 + width(label) * LETTER if label else 5
         return Spot(x - 5, x + size, self.y(event.n) + 4)
 
 
@@ -332,13 +332,13 @@ def _between(begin: Point, end: Point, part: float, bend: float = 0) -> Point:
 
 
 def _text(x: float, y: float, text: str, style: str = "", anchor: str = "start") -> str:
-    told = escape(visible(text))
-    return f'<text x="{x}" y="{y}" class="{style}" text-anchor="{anchor}">{told}</text>'
+    label = escape(visible(text))
+    return f'<text x="{x}" y="{y}" class="{style}" text-anchor="{anchor}">{label}</text>'
 
 
 def _row(x: float, y: float, row: Line) -> str:
     """Render a line of styled text as it appears on the screen."""
-    cells = "".join(f'<tspan class="{tag}">{escape(visible(told))}</tspan>' for told, tag in row)
+    cells = "".join(f'<tspan class="{tag}">{escape(visible(label))}</tspan>' for label, tag in row)
     return f'<text x="{x}" y="{y}" xml:space="preserve">{cells}</text>'
 
 

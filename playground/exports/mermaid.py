@@ -31,33 +31,33 @@ _KEYWORDS = re.compile(
 def as_mermaid(session: Session, title: str) -> str:
     """Return the diagram of the steps so far."""
     pids = session.world.rules.pids
-    chronicle = StepLog(session)
+    log = StepLog(session)
     names = identifiers(pids, _KEYWORDS.fullmatch)
     lines = [
         f"participant {name}" + (f" as {_escaped(pid)}" if name != pid else "")
         for pid, name in names.items()
     ]
     for n in range(1, session.state.step + 1):
-        lines += _lines(chronicle[n].event, names)
+        lines += _lines(log[n].event, names)
     head = f"---\ntitle: {json.dumps(visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
     return head + "".join(f"    {line}\n" for line in lines)
 
 
 def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     first, *_, last = (*names.values(), *names.values())
-    everybody = ",".join(dict.fromkeys((first, last)))
+    all_nodes = ",".join(dict.fromkeys((first, last)))
     note = f" · {event.note}" if event.note else ""
     src, dst = names.get(event.src or ""), names.get(event.dst or "")
     if event.action in ("deliver", "drop") and event.what is not None:
         arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
         yield f"{src}{arrow}{dst}: {_escaped(f'{event.id} {say(event.what)}{note}')}"
     else:
-        over = names.get(event.pid or "", src or everybody)
+        over = names.get(event.pid or "", src or all_nodes)
         yield f"Note over {over}: {_escaped(event.command + note)}"
     for pid, told in event.told:
         yield f"Note over {names[pid]}: {_escaped(say(told))}"
     for name, why in event.broken:
-        yield f"Note over {everybody}: {_escaped(f'{name} is violated: {why}')}"
+        yield f"Note over {all_nodes}: {_escaped(f'{name} is violated: {why}')}"
 
 
 def _escaped(text: str) -> str:

@@ -30,7 +30,7 @@ def as_jepsen(session: Session) -> str:
             "registers/abd_atomic"
         )
     rows = "".join(f"{{:index {i}, {entry}}}\n" for i, entry in enumerate(entries))
-    keyed = any(isinstance(told, Get | Put) for _, told in _told(session))
+    keyed = any(isinstance(told, Get | Put) for _, told in _client_events(session))
     return (KEYED if keyed else "") + rows
 
 
@@ -38,7 +38,7 @@ def _entries(session: Session) -> Iterator[str]:
     pids = session.world.rules.pids
     number = {pid: i for i, pid in enumerate(pids)}
     asked: dict[Pid, Read | Write] = {}
-    for pid, event in _told(session):
+    for pid, event in _client_events(session):
         if isinstance(event, Read | Write):
             if pid in asked:
                 yield _entry(number[pid], "info", asked[pid], None)
@@ -49,7 +49,7 @@ def _entries(session: Session) -> Iterator[str]:
             yield _entry(number[pid], "ok", asked.pop(pid), event.value)
 
 
-def _told(session: Session) -> Iterator[tuple[Pid, Event]]:
+def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
     """Yield the clients' inputs and outputs in order."""
     for event in session.past():
         if event.action == "ask" and event.pid and isinstance(event.what, Input):

@@ -30,19 +30,19 @@ def as_shiviz(session: Session) -> str:
 
 def _entries(session: Session) -> Iterator[str]:
     pids = session.world.rules.pids
-    chronicle, vectors = StepLog(session), Vectors(pids)
+    log, vectors = StepLog(session), Vectors(pids)
     for n in range(1, session.state.step + 1):
-        event, cause = chronicle[n].event, chronicle[n].cause
+        event, cause = log[n].event, log[n].cause
         vectors.add(event, cause)
         for pid in places(event, pids):
             clock = {visible(p): n for p, n in zip(pids, vectors.of(n, pid), strict=True) if n}
-            yield f"{visible(pid)} {json.dumps(clock)}\n{visible(_deed(event, pid))}\n"
+            yield f"{visible(pid)} {json.dumps(clock)}\n{visible(_describe(event, pid))}\n"
 
 
-def _deed(event: StepRecord, pid: Pid) -> str:
+def _describe(event: StepRecord, pid: Pid) -> str:
     """Describe the delivered message or the command, and its effects at this node."""
     came = event.what if event.action == "deliver" else None
-    told = [output for teller, output in event.told if teller == pid]
+    told = [output for source, output in event.told if source == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
     parts = [f"{event.id} {positional(came)}" if came else event.command]
     parts += [event.note] if event.note else []

@@ -21,22 +21,25 @@ from time import monotonic
 
 from playground.histories.history import (
     UNKNOWN,
+    CheckResult,
     History,
-    Judgement,
     Operation,
     by_process,
-    told,
+    format_operation,
 )
-from playground.histories.registers import looks
+from playground.histories.registers import is_read
 from playground.values import Map
 
-WAYS = 5_000
+MAX_ATTEMPTS = 5_000
 """The maximum number of partial or complete reads-from relations that `causal` tries."""
 
 
 def causal(
-    history: History, initial: Hashable = None, seconds: float | None = None, most: int = WAYS
-) -> Judgement:
+    history: History,
+    initial: Hashable = None,
+    seconds: float | None = None,
+    most: int = MAX_ATTEMPTS,
+) -> CheckResult:
     """Check that under some reads-from relation, no read misses a write in its causal past.
 
     The relation is built read by read. A violation prunes the branch, since more edges cannot
@@ -47,54 +50,56 @@ def causal(
     candidates = _candidates(ops, initial)
     for read, found in candidates.items():
         if not found:
-            return Judgement(False, f"{told(ops[read])}, which was never written", (ops[read],))
+            return CheckResult(
+                False, f"{format_operation(ops[read])}, which was never written", (ops[read],)
+            )
     reads = sorted(candidates, key=lambda i: (len(candidates[i]) > 1, ops[i].invoked))
-    judgement, tried, ways = Judgement(True), 0, [_Past.of(ops)]
+    result, tried, ways = CheckResult(True), 0, [_CausalOrder.of(ops)]
     while ways:
-        past = ways.pop()
-        judgement, tried = _causal(past), tried + 1
-        if judgement and len(past.sources) == len(reads):
-            return judgement
+        order = ways.pop()
+        result, tried = _causal(order), tried + 1
+        if result and len(order.sources) == len(reads):
+            return result
         if tried > most:
-            return Judgement(None, f"no answer after {most} attempts to match reads to writes")
+            return CheckResult(None, f"no answer after {most} attempts to match reads to writes")
         if deadline is not None and monotonic() > deadline:
-            return Judgement(None, f"no answer within {seconds:g} seconds")
-        if judgement:
-            read = reads[len(past.sources)]
-            ways += [past.seeing(read, write) for write in _likely(past, read, candidates[read])]
-    return judgement
+            return CheckResult(None, f"no answer within {seconds:g} seconds")
+        if result:
+            read = reads[len(order.sources)]
+            ways += [order.seeing(read, write) for write in _likely(order, read, candidates[read])]
+    return result
 
 
-def _likely(past: _Past, read: int, writes: list[int | None]) -> list[int | None]:
+def _likely(order: _CausalOrder, read: int, writes: list[int | None]) -> list[int | None]:
     """Sort candidate writes so that the likeliest is last: the latest one invoked before the read
     returned.
     """
-    end = past.ops[read].responded or 0
-    called = {w: -1 if w is None else past.ops[w].invoked for w in writes}
+    end = order.ops[read].responded or 0
+    called = {w: -1 if w is None else order.ops[w].invoked for w in writes}
     return sorted(writes, key=lambda w: (called[w] < end, called[w]))
 
 
-def read_your_writes(history: History, initial: Hashable = None) -> Judgement:
+def read_your_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process reads its own latest write, or a newer one."""
     return _session(history, initial, _own_writes)
 
 
-def monotonic_reads(history: History, initial: Hashable = None) -> Judgement:
+def monotonic_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process never reads an older value than it has read before."""
     return _session(history, initial, _own_reads)
 
 
-def monotonic_writes(history: History, initial: Hashable = None) -> Judgement:
+def monotonic_writes(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees the writer's earlier writes."""
     return _session(history, initial, _writes_before)
 
 
-def writes_follow_reads(history: History, initial: Hashable = None) -> Judgement:
+def writes_follow_reads(history: History, initial: Hashable = None) -> CheckResult:
     """Check that a process that sees a write also sees what the writer had read before."""
     return _session(history, initial, _reads_before)
 
 
-def convergent(history: History) -> Judgement:
+def convergent(history: History) -> CheckResult:
     """Check that all processes read the same value of a key once writes to it have stopped.
 
     Each process's last read counts if it begins after all writes have ended. With fewer than two
@@ -103,27 +108,27 @@ def convergent(history: History) -> Judgement:
     last: dict[Hashable, dict[Hashable, Operation]] = {}
     ended: dict[Hashable, float] = {}
     for op in history:
-        if not looks(op) and op.outcome != "fail":
+        if not is_read(op) and op.outcome != "fail":
             end = inf if op.responded is None else op.responded
             ended[op.key] = max(end, ended.get(op.key, end))
     for op in sorted(history, key=lambda op: op.invoked):
-        if looks(op) and op.result is not UNKNOWN and op.invoked > ended.get(op.key, -1):
+        if is_read(op) and op.result is not UNKNOWN and op.invoked > ended.get(op.key, -1):
             last.setdefault(op.key, {})[op.process] = op
     for reads in last.values():
         for one, other in combinations(reads.values(), 2):
             if one.result != other.result:
-                clash = f"{told(one)}, but {told(other)}, after all writes had ended"
-                return Judgement(False, clash, (one, other))
+                clash = f"{format_operation(one)}, but {format_operation(other)}, after all writes had ended"
+                return CheckResult(False, clash, (one, other))
     if any(len(reads) > 1 for reads in last.values()):
-        return Judgement(True)
-    return Judgement(None, "no two processes have read the same key since the last write")
+        return CheckResult(True)
+    return CheckResult(None, "no two processes have read the same key since the last write")
 
 
 # ---- causal order
 
 
 @dataclass(frozen=True)
-class _Past:
+class _CausalOrder:
     """The causal order under a partial reads-from relation.
 
     sources  for each read matched so far, the index of its write (None: the initial value)
@@ -136,7 +141,7 @@ class _Past:
     writes: Map[Hashable, tuple[int, ...]]  # by key
 
     @classmethod
-    def of(cls, ops: tuple[Operation, ...]) -> _Past:
+    def of(cls, ops: tuple[Operation, ...]) -> _CausalOrder:
         """Return program order alone, before any read is matched to a write."""
         known = [0] * len(ops)
         numbers = {id(op): i for i, op in enumerate(ops)}
@@ -148,11 +153,11 @@ class _Past:
                     sure |= 1 << numbers[id(op)]
         writes: dict[Hashable, tuple[int, ...]] = {op.key: () for op in ops}
         for i, op in enumerate(ops):
-            if not looks(op):
+            if not is_read(op):
                 writes[op.key] += (i,)
         return cls(ops, Map(), tuple(known), Map(writes))
 
-    def seeing(self, read: int, write: int | None) -> _Past:
+    def seeing(self, read: int, write: int | None) -> _CausalOrder:
         """Return the order with a reads-from edge from `write` to `read`, transitively closed."""
         sources = self.sources | {read: write}
         if write is None or self.knows(read, write):
@@ -179,7 +184,7 @@ class _Past:
 
 def _relevant(history: History) -> tuple[Operation, ...]:
     return tuple(
-        op for op in history if op.outcome != "fail" and not (looks(op) and op.result is UNKNOWN)
+        op for op in history if op.outcome != "fail" and not (is_read(op) and op.result is UNKNOWN)
     )
 
 
@@ -187,82 +192,84 @@ def _candidates(ops: Sequence[Operation], initial: Hashable) -> dict[int, list[i
     """Return, for each read, the writes that it may have read from."""
     found: dict[int, list[int | None]] = {}
     for i, read in enumerate(ops):
-        if looks(read):
+        if is_read(read):
             found[i] = [
                 j
                 for j, op in enumerate(ops)
-                if not looks(op) and op.key == read.key and op.value == read.result
+                if not is_read(op) and op.key == read.key and op.value == read.result
             ]
             if read.result == initial:
                 found[i].append(None)
     return found
 
 
-def _causal(past: _Past) -> Judgement:
-    ops = past.ops
+def _causal(order: _CausalOrder) -> CheckResult:
+    ops = order.ops
     for i, op in enumerate(ops):
-        if past.knows(i, i):
-            return Judgement(False, f"{told(op)}, which causally depends on itself", (op,))
-    for read in past.sources:
-        if (newer := past.missed(read)) is not None:
-            clash = f"{told(ops[read])}, but later in its causal past {told(ops[newer])}"
-            return Judgement(False, clash, (ops[newer], ops[read]))
-    return Judgement(True)
+        if order.knows(i, i):
+            return CheckResult(
+                False, f"{format_operation(op)}, which causally depends on itself", (op,)
+            )
+    for read in order.sources:
+        if (newer := order.missed(read)) is not None:
+            clash = f"{format_operation(ops[read])}, but later in its causal past {format_operation(ops[newer])}"
+            return CheckResult(False, clash, (ops[newer], ops[read]))
+    return CheckResult(True)
 
 
 # ---- session guarantees
 
-Demand = Callable[[_Past, list[int], int], Iterator[int]]
+Requirement = Callable[[_CausalOrder, list[int], int], Iterator[int]]
 """A function (order, the process's earlier operations, read) -> writes the read must reflect."""
 
 
-def _session(history: History, initial: Hashable, demand: Demand) -> Judgement:
+def _session(history: History, initial: Hashable, demand: Requirement) -> CheckResult:
     ops = _relevant(history)
     candidates = _candidates(ops, initial)
-    past = _Past.of(ops)
+    order = _CausalOrder.of(ops)
     for read, found in candidates.items():
         if len(found) == 1:
-            past = past.seeing(read, found[0])
-    sure = past.sources
+            order = order.seeing(read, found[0])
+    sure = order.sources
     numbers = {id(op): i for i, op in enumerate(ops)}
     for line in by_process(ops).values():
         mine = [numbers[id(op)] for op in line if op.outcome == "ok"]
         for n, read in enumerate(mine):
             if read not in sure:
                 continue
-            for write in demand(past, mine[:n], read):
-                if ops[write].key == ops[read].key and past.older(sure[read], write):
-                    clash = f"{told(ops[read])}, which is stale because {told(ops[write])}"
-                    return Judgement(False, clash, (ops[write], ops[read]))
-    return Judgement(True)
+            for write in demand(order, mine[:n], read):
+                if ops[write].key == ops[read].key and order.older(sure[read], write):
+                    clash = f"{format_operation(ops[read])}, which is stale because {format_operation(ops[write])}"
+                    return CheckResult(False, clash, (ops[write], ops[read]))
+    return CheckResult(True)
 
 
-def _own_writes(past: _Past, before: list[int], read: int) -> Iterator[int]:
-    return (i for i in before if not looks(past.ops[i]))
+def _own_writes(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+    return (i for i in before if not is_read(order.ops[i]))
 
 
-def _own_reads(past: _Past, before: list[int], read: int) -> Iterator[int]:
-    return (seen for i in before if (seen := past.sources.get(i)) is not None)
+def _own_reads(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
+    return (seen for i in before if (seen := order.sources.get(i)) is not None)
 
 
-def _writes_before(past: _Past, before: list[int], read: int) -> Iterator[int]:
+def _writes_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
     """Yield the writes that precede, in program order, a write that the process has read."""
-    for seen in _own_reads(past, before, read):
-        yield from (i for i in _earlier(past, seen) if not looks(past.ops[i]))
+    for seen in _own_reads(order, before, read):
+        yield from (i for i in _earlier(order, seen) if not is_read(order.ops[i]))
 
 
-def _reads_before(past: _Past, before: list[int], read: int) -> Iterator[int]:
+def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
     """Yield the writes that a writer had read before a write that the process has read."""
-    for seen in _own_reads(past, before, read):
-        reads = (i for i in _earlier(past, seen) if looks(past.ops[i]))
-        yield from (source for i in reads if (source := past.sources.get(i)) is not None)
+    for seen in _own_reads(order, before, read):
+        reads = (i for i in _earlier(order, seen) if is_read(order.ops[i]))
+        yield from (source for i in reads if (source := order.sources.get(i)) is not None)
 
 
-def _earlier(past: _Past, write: int) -> Iterator[int]:
+def _earlier(order: _CausalOrder, write: int) -> Iterator[int]:
     """Yield the completed operations that precede `write` in program order."""
-    own = past.ops[write]
+    own = order.ops[write]
     return (
         i
-        for i, op in enumerate(past.ops)
+        for i, op in enumerate(order.ops)
         if op.process == own.process and op.invoked < own.invoked and op.outcome == "ok"
     )

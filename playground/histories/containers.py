@@ -10,7 +10,7 @@ from itertools import accumulate
 from typing import Any, ClassVar
 
 from playground.histories.errors import BadHistory
-from playground.histories.history import UNKNOWN, History, Invocation, Operation, said
+from playground.histories.history import UNKNOWN, History, Invocation, Operation, format_value
 from playground.histories.lookahead import NEVER, Lookahead
 from playground.histories.objects import Sequential
 from playground.values import Map
@@ -73,7 +73,7 @@ class GrowingSet(Sequential[int]):
         first = {op.value: op.invoked for op in reversed(_effective(history, "add"))}
         reads = sorted(_answered(history, "read"), key=lambda op: -op.invoked)
         there = self.value(self.initial)
-        strange = [
+        unexplained = [
             end
             for op, end in ((read, read.responded or 0) for read in reads)
             if any(first.get(e, end) >= end for e in op.result - there)
@@ -87,7 +87,7 @@ class GrowingSet(Sequential[int]):
         def rules_out(state: int, call: Invocation, after: int) -> int:
             return lacking.get(call.value, NEVER) if state != after else NEVER
 
-        return Lookahead(rules_out=rules_out, strange=min(strange, default=NEVER))
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ class Counter(Sequential[int]):
             case "add", int(n):
                 return state + n, state + n
             case "add", other:
-                raise BadHistory(f"a counter adds integers, not {said(other)}")
+                raise BadHistory(f"a counter adds integers, not {format_value(other)}")
         raise self.unknown_call(call)
 
     def needed(self, op: Operation) -> int | None:
@@ -162,8 +162,8 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
             before = earlier.get(call.value) if call.f == "enqueue" else None
             return NEVER if before is None or before.result in state else before.invoked
 
-        strange = (op.responded or 0 for op in went if not came[op.result])
-        return Lookahead(rules_out=rules_out, strange=min(strange, default=NEVER))
+        unexplained = (op.responded or 0 for op in went if not came[op.result])
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
 
 
 def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
@@ -223,7 +223,7 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         return ((self, part) for part in found.values())
 
     def words(self, state: Map[Hashable, int]) -> str:
-        return said(tuple(e for e, count in state.items() for _ in range(count)))
+        return format_value(tuple(e for e, count in state.items() for _ in range(count)))
 
 
 def _effective(history: History, f: str) -> list[Operation]:

@@ -43,17 +43,17 @@ class GaveUp(Exception):
     """The search reached its effort limit without a verdict."""
 
 
-class TooMuch(BadHistory):
+class TooLarge(BadHistory):
     """The search would exceed its memory limit."""
 
 
-ROOM = 30_000_000
+MAX_PENDING = 30_000_000
 """The limit on pending operations, summed over all responses. Each takes 8 bytes."""
 
-MEMORY = 1_000_000_000
+MAX_BYTES = 1_000_000_000
 """The limit, in bytes, on the stored states of the object."""
 
-OFTEN = 20_000
+POLL_EFFORT = 20_000
 """The effort between two checks of the deadline; a few milliseconds."""
 
 
@@ -64,7 +64,7 @@ class Kind(NamedTuple):
     result: Any
 
 
-class Open(NamedTuple):
+class Pending(NamedTuple):
     """A pending operation. Its `bit` is unique among those pending at the same time."""
 
     bit: int
@@ -80,9 +80,9 @@ class Stage(NamedTuple):
 
     bit: int
     op: Operation
-    pures: tuple[Open, ...]
-    hidden: tuple[Open, ...]
-    changers: tuple[Open, ...]  # those that are not read-only, in order of response
+    pures: tuple[Pending, ...]
+    hidden: tuple[Pending, ...]
+    changers: tuple[Pending, ...]  # those that are not read-only, in order of response
 
 
 Path = tuple[Any, Operation] | None
@@ -140,8 +140,8 @@ class StepTable:
             if not shown and self.unshown >= 0:
                 return self.unshown
             self._size += getsizeof(state)
-            if self._size > MEMORY:
-                raise TooMuch(f"the states of this {self.obj.name} need more than 1 GB of memory")
+            if self._size > MAX_BYTES:
+                raise TooLarge(f"the states of this {self.obj.name} need more than 1 GB of memory")
             found = self._numbers[state] = len(self.states)
             self.states.append(state)
             self.rows.append({})
@@ -172,7 +172,7 @@ class StepTable:
         return TableEntry(number, self.outlook.rules_out(state, call, self.states[number]))
 
 
-class Endless(NamedTuple):
+class Indeterminate(NamedTuple):
     """Identical operations of unknown outcome, oldest first."""
 
     kind: int
@@ -224,14 +224,14 @@ class Frontier:
         relevant = [op for op in history if op.outcome != "fail" and not _idle(obj, op)]
         self.stages = self._stages(relevant)
         doubtful = [op for op in relevant if op.outcome == "info"]
-        self.endless = self._endless(
+        self.indeterminate = self._indeterminate(
             [op for op in doubtful if not self.steps.outlook.hidden(op.call)]
         )
 
     @property
     def least(self) -> int:
         """The effort of a search that never backtracks."""
-        return sum(2 + len(stage.changers) + len(self.endless) for stage in self.stages)
+        return sum(2 + len(stage.changers) + len(self.indeterminate) for stage in self.stages)
 
     def search(self, most: int | None = None) -> Ordering:
         """Run the search. Raises OutOfTime, or GaveUp after an effort of `most`.
@@ -253,13 +253,13 @@ class Frontier:
                 return Ordering(True, node.path, tried=tried)
             spent = seen[node.stage].setdefault((node.state, node.done), [])
             effort += 1 + len(spent)
-            if _less(spent, node.spent):
+            if _dominated(spent, node.spent):
                 continue
-            effort += len(self.stages[node.stage].changers) + len(self.endless)
+            effort += len(self.stages[node.stage].changers) + len(self.indeterminate)
             if most is not None and effort > most:
                 raise GaveUp
             tried += 1
-            if effort > checked + OFTEN:
+            if effort > checked + POLL_EFFORT:
                 self._check_time()
                 checked = effort
             stack.append(self._next(node))
@@ -317,7 +317,7 @@ class Frontier:
                 if hidden and take(nowhere, one.kind).after == after:
                     before = _all(hidden, done, path)
                 yield Node(stage, after, before[0] | one.bit, spent, (before[1], one.op))
-        for group in self.endless:
+        for group in self.indeterminate:
             if group.call in calls:
                 continue
             for bit, since, op in group.members:
@@ -333,17 +333,17 @@ class Frontier:
     def _stages(self, history: History) -> list[Stage]:
         """Return one stage per response, in time order. At equal positions, invocations go first.
 
-        Raises TooMuch if too many operations are pending at once.
+        Raises TooLarge if too many operations are pending at once.
         """
         events = sorted(
             [(op.responded, 1, i) for i, op in enumerate(history) if op.responded is not None]
             + [(op.invoked, 0, i) for i, op in enumerate(history) if op.responded is not None]
         )
         stages: list[Stage] = []
-        opened: dict[int, Open] = {}
+        opened: dict[int, Pending] = {}
         free: list[int] = []
         pures, hidden, changers = rows = _Row(), _Row(), _Row()
-        room = ROOM
+        budget = MAX_PENDING
         for _, answer, i in events:
             if not answer:
                 bit = free.pop() if free else 1 << len(opened)
@@ -357,19 +357,19 @@ class Frontier:
             one = opened.pop(i)
             free.append(one.bit)
             for row in _rows(one, rows):
-                room -= row.remove(one)
-            if room < 0:
-                raise TooMuch(f"up to {len(opened) + 1} operations overlap, which is too many")
+                budget -= row.remove(one)
+            if budget < 0:
+                raise TooLarge(f"up to {len(opened) + 1} operations overlap, which is too many")
             if len(stages) % 1024 == 0:
                 self._check_time()
         return stages
 
-    def _open(self, op: Operation, bit: int) -> Open:
+    def _open(self, op: Operation, bit: int) -> Pending:
         call = op.call
         pure, hidden = self.steps.obj.pure(call, op.result), self.steps.outlook.hidden(call)
-        return Open(bit, *self.steps.kind(call, op.result), op, pure, hidden)
+        return Pending(bit, *self.steps.kind(call, op.result), op, pure, hidden)
 
-    def _endless(self, operations: list[Operation]) -> tuple[Endless, ...]:
+    def _indeterminate(self, operations: list[Operation]) -> tuple[Indeterminate, ...]:
         """Group identical operations of unknown outcome."""
         groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
         ends = [stage.op.responded or 0 for stage in self.stages]
@@ -378,38 +378,38 @@ class Frontier:
             while since < len(ends) and ends[since] < op.invoked:
                 since += 1
             groups.setdefault(self.steps.kind(op.call, op.result), []).append((1 << i, since, op))
-        return tuple(Endless(*numbers, tuple(group)) for numbers, group in groups.items())
+        return tuple(Indeterminate(*numbers, tuple(group)) for numbers, group in groups.items())
 
 
 class _Row:
     """Pending operations in order of response. Stages share the tuple while it is unchanged."""
 
     def __init__(self) -> None:
-        self._open: list[Open] = []
-        self._all: tuple[Open, ...] | None = ()
+        self._open: list[Pending] = []
+        self._all: tuple[Pending, ...] | None = ()
 
-    def add(self, one: Open) -> None:
+    def add(self, one: Pending) -> None:
         insort(self._open, one, key=_due)
         self._all = None
 
-    def remove(self, one: Open) -> int:
+    def remove(self, one: Pending) -> int:
         """Remove an operation that has responded, and return the previous length."""
         count = len(self._open)
         self._open.remove(one)
         self._all = None
         return count
 
-    def all(self) -> tuple[Open, ...]:
+    def all(self) -> tuple[Pending, ...]:
         if self._all is None:
             self._all = tuple(self._open)
         return self._all
 
 
-def _due(one: Open) -> int:
+def _due(one: Pending) -> int:
     return one.op.responded or 0
 
 
-def _rows(one: Open, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
+def _rows(one: Pending, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
     """Yield the rows (read-only, hidden, state-changing) that the operation belongs to."""
     pures, hidden, changers = rows
     yield pures if one.pure else changers
@@ -426,7 +426,7 @@ def unwound(path: Path) -> list[Operation]:
     return order[::-1]
 
 
-def _all(some: Iterable[Open], done: int, path: Path) -> tuple[int, Path]:
+def _all(some: Iterable[Pending], done: int, path: Path) -> tuple[int, Path]:
     """Linearize those of the operations that are not linearized yet."""
     for one in some:
         if not done & one.bit:
@@ -439,7 +439,7 @@ def _idle(obj: Sequential[Any], op: Operation) -> bool:
     return op.result is UNKNOWN and obj.pure(op.call, UNKNOWN)
 
 
-def _less(spent: list[int], now: int) -> bool:
+def _dominated(spent: list[int], now: int) -> bool:
     """Return whether a visit with a subset of `now` dominates this one; if not, record it."""
     if any(less & ~now == 0 for less in spent):
         return True

@@ -9,33 +9,33 @@ from typing import Any
 
 from playground.histories import causality, orders, registers
 from playground.histories.errors import BadHistory
-from playground.histories.history import History, Judgement
+from playground.histories.history import CheckResult, History
 from playground.histories.linear import linearizable
 from playground.histories.objects import Keyed, Sequential
 
-Judge = Callable[[History, Sequential[Any], float], Judgement]
+Checker = Callable[[History, Sequential[Any], float], CheckResult]
 
 
 @dataclass(frozen=True)
 class Guarantee:
     """A consistency guarantee.
 
-    judge    its checker
+    check    its checker
     meaning  the words that complete "this history is ..."
     most     the maximum number of operations in a history that is not linearizable
     weaker   whether linearizability implies it
     """
 
-    judge: Judge
+    check: Checker
     meaning: str
     most: int
     weaker: bool = True
 
 
-def _of_register(check: Callable[..., Judgement], timed: bool = False) -> Judge:
+def _of_register(check: Callable[..., CheckResult], timed: bool = False) -> Checker:
     """Wrap a checker that supports only reads and writes."""
 
-    def judge(history: History, obj: Sequential[Any], seconds: float) -> Judgement:
+    def checker(history: History, obj: Sequential[Any], seconds: float) -> CheckResult:
         if isinstance(obj, Keyed):
             raise BadHistory("this guarantee needs one initial value for all keys")
         for op in history:
@@ -43,10 +43,10 @@ def _of_register(check: Callable[..., Judgement], timed: bool = False) -> Judge:
                 raise BadHistory(f"this guarantee applies to reads and writes, not to {op.f}")
         return check(history, obj.initial, seconds) if timed else check(history, obj.initial)
 
-    return judge
+    return checker
 
 
-def _convergent(history: History, initial: Any) -> Judgement:
+def _convergent(history: History, initial: Any) -> CheckResult:
     return causality.convergent(history)
 
 
@@ -78,7 +78,9 @@ GUARANTEES = {
 }
 
 
-def judged(name: str, history: History, obj: Sequential[Any], seconds: float) -> Judgement:
+def check_guarantee(
+    name: str, history: History, obj: Sequential[Any], seconds: float
+) -> CheckResult:
     """Check a history against a named guarantee. Raises BadHistory if it does not apply.
 
     Linearizability is tried first: it implies the weaker guarantees and is usually much faster.
@@ -87,10 +89,10 @@ def judged(name: str, history: History, obj: Sequential[Any], seconds: float) ->
     if name == "linearizable":
         return linearizable(history, obj, seconds)
     if guarantee.weaker and linearizable(history, obj, seconds / 2):
-        return Judgement(True)
+        return CheckResult(True)
     if len(history) > guarantee.most:
         raise BadHistory(
             f"the {name} check handles up to {guarantee.most:,} operations if the history is not "
             f"linearizable, and this one has {len(history):,}"
         )
-    return guarantee.judge(history, obj, max(seconds - (monotonic() - began), 0.001))
+    return guarantee.check(history, obj, max(seconds - (monotonic() - began), 0.001))

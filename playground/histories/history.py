@@ -85,7 +85,7 @@ History = Sequence[Operation]
 
 
 @dataclass(frozen=True)
-class Judgement:
+class CheckResult:
     """A checker's verdict on a history: true, false or unknown (`holds` is None).
 
     clash       one sentence that explains a false or unknown verdict
@@ -123,7 +123,7 @@ class Recorder:
         """Record an invocation. Raises BadHistory if the process has a pending operation."""
         if process in self._open:
             raise BadHistory(
-                f"{named(process)} calls {f}, but its {self.pending(process).f} is still pending"
+                f"{format_process(process)} calls {f}, but its {self.pending(process).f} is still pending"
             )
         self._open[process] = len(self._operations)
         self._operations.append(
@@ -135,7 +135,9 @@ class Recorder:
         try:
             return self._operations[self._open[process]]
         except KeyError:
-            raise BadHistory(f"{named(process)} gets a response, but has no pending call") from None
+            raise BadHistory(
+                f"{format_process(process)} gets a response, but has no pending call"
+            ) from None
 
     def ok(self, process: Hashable, result: Any = UNKNOWN, at: int | None = None) -> None:
         """Record that the pending operation took effect and returned `result`."""
@@ -200,54 +202,60 @@ def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
 # ---- formatting
 
 
-def named(process: Hashable) -> str:
+def format_process(process: Hashable) -> str:
     """Format a process as "process 3", or return a node's name unchanged."""
     return f"process {process}" if isinstance(process, int) else str(process)
 
 
-def said(value: Any) -> str:
+def format_value(value: Any) -> str:
     """Format a value. A long one is shortened in the middle, since values differ at their ends."""
     words = "nothing" if value is None else repr(value) if value is UNKNOWN else text(value)
     return words if len(words) <= 60 else f"{words[:20]} ... {words[-36:]}"
 
 
-def told(op: Operation) -> str:
+def format_operation(op: Operation) -> str:
     """Describe an operation and its result, if known, as in "process 3 read 2"."""
-    return f"{named(op.process)} {_deed(op)}"
+    return f"{format_process(op.process)} {_describe(op)}"
 
 
-def _deed(op: Operation) -> str:
-    key = "" if op.key is None else said(op.key)
+def _describe(op: Operation) -> str:
+    key = "" if op.key is None else format_value(op.key)
     of, to, source = (f" {word} {key}" * bool(key) for word in ("of", "to", "from"))
     known = op.result is not UNKNOWN
     match op.f, op.value:
         case (("read" | "get"), _):
-            return f"read {said(op.result)}{source}" if known else f"tried to read {key}".rstrip()
+            return (
+                f"read {format_value(op.result)}{source}"
+                if known
+                else f"tried to read {key}".rstrip()
+            )
         case (("write" | "put"), value):
-            return f"{_done(op, 'wrote', 'write')} {said(value)}{to}"
+            return f"{_done(op, 'wrote', 'write')} {format_value(value)}{to}"
         case "append", value:
-            return f"{_done(op, 'appended', 'append')} {said(value)}{to}"
+            return f"{_done(op, 'appended', 'append')} {format_value(value)}{to}"
         case "cas", (old, new):
             if op.result is False:
-                return f"could not change {said(old)}{of} to {said(new)}"
-            return f"{_done(op, 'changed', 'change')} {said(old)}{of} to {said(new)}"
+                return f"could not change {format_value(old)}{of} to {format_value(new)}"
+            return (
+                f"{_done(op, 'changed', 'change')} {format_value(old)}{of} to {format_value(new)}"
+            )
         case (("acquire" | "release"), _):
             return f"{_done(op, op.f + 'd', op.f)} the lock"
         case "add", value:
-            return f"{_done(op, 'added', 'add')} {said(value)}{to}"
+            return f"{_done(op, 'added', 'add')} {format_value(value)}{to}"
         case "enqueue", value:
-            return f"{_done(op, 'enqueued', 'enqueue')} {said(value)}{to}"
+            return f"{_done(op, 'enqueued', 'enqueue')} {format_value(value)}{to}"
         case "dequeue", value:
             got = op.result if value is None else value
             if op.outcome == "ok" and got is None:
                 return f"found the queue{of} empty"
-            done = f"dequeued {said(got)}" if op.outcome == "ok" else "tried to dequeue"
+            done = f"dequeued {format_value(got)}" if op.outcome == "ok" else "tried to dequeue"
             return done + source
         case "txn", ((_, _, _), *_):
             return f"{_parts(op)} in one step"
         case f, value:
-            what = "" if value is None else f" {said(value)}"
-            answer = f", answer {said(op.result)}" if known else ""
+            what = "" if value is None else f" {format_value(value)}"
+            answer = f", answer {format_value(op.result)}" if known else ""
             return f"{_done(op, 'did', 'do')} {f}{what}{of}{answer}"
 
 
@@ -259,21 +267,21 @@ def _parts(op: Operation) -> str:
     parts = []
     for (f, key, value), result in zip(asked, results, strict=False):
         if f in WRITES:
-            parts.append(f"{write} {said(value)} to {said(key)}")
+            parts.append(f"{write} {format_value(value)} to {format_value(key)}")
         elif result is UNKNOWN:
-            parts.append(f"read {said(key)}")
+            parts.append(f"read {format_value(key)}")
         else:
-            parts.append(f"read {said(result)} from {said(key)}")
+            parts.append(f"read {format_value(result)} from {format_value(key)}")
     return f"{'tried to ' * (op.outcome != 'ok')}{_joined(parts)}"
 
 
-def _done(op: Operation, past: str, verb: str) -> str:
-    return past if op.outcome == "ok" else f"tried to {verb}"
+def _done(op: Operation, order: str, verb: str) -> str:
+    return order if op.outcome == "ok" else f"tried to {verb}"
 
 
-def listed(operations: Iterable[Operation]) -> str:
+def format_operations(operations: Iterable[Operation]) -> str:
     """Describe several operations, as in "process 1 wrote 2, and process 2 read 1"."""
-    return _joined([told(op) for op in operations])
+    return _joined([format_operation(op) for op in operations])
 
 
 def _joined(words: list[str]) -> str:

@@ -13,13 +13,13 @@ from functools import cached_property
 from time import monotonic
 from typing import Any
 
-from playground.histories.frontier import Frontier, GaveUp, Ordering, OutOfTime, TooMuch, unwound
+from playground.histories.frontier import Frontier, GaveUp, Ordering, OutOfTime, TooLarge, unwound
 from playground.histories.history import (
+    CheckResult,
     History,
-    Judgement,
     Operation,
     by_key,
-    told,
+    format_operation,
     until,
 )
 from playground.histories.lookahead import NEVER, Lookahead
@@ -27,7 +27,7 @@ from playground.histories.objects import Sequential
 
 
 @dataclass(frozen=True)
-class Linearity(Judgement):
+class LinearizabilityResult(CheckResult):
     """The result of `linearizable`.
 
     order     if it holds, a linearization of the operations that took effect, key by key
@@ -45,7 +45,9 @@ class Linearity(Judgement):
     tried: int = 0
 
 
-def linearizable(history: History, obj: Sequential[Any], seconds: float | None = None) -> Linearity:
+def linearizable(
+    history: History, obj: Sequential[Any], seconds: float | None = None
+) -> LinearizabilityResult:
     """Check whether some order of all operations explains all results and respects real time.
 
     obj      the sequential specification of each key
@@ -71,8 +73,8 @@ def linearizable(history: History, obj: Sequential[Any], seconds: float | None =
     if worst is not None:
         return _refuted(replace(worst, shortest=worst.shortest and not late), tried, deadline)
     if late:
-        return Linearity(None, f"no answer within {seconds:g} seconds", tried=tried)
-    return Linearity(True, order=tuple(order), tried=tried)
+        return LinearizabilityResult(None, f"no answer within {seconds:g} seconds", tried=tried)
+    return LinearizabilityResult(True, order=tuple(order), tried=tried)
 
 
 def _parts(history: History, obj: Sequential[Any]) -> Iterator[tuple[Sequential[Any], History]]:
@@ -102,22 +104,24 @@ def _decide(history: History, obj: Sequential[Any], deadline: float | None) -> O
     to refute the over-approximation in which they may take effect repeatedly.
     """
     outlook = obj.outlook(history)
-    if outlook.strange != NEVER:
-        return Ordering(False, reached=outlook.strange, certain=False)
+    if outlook.unexplained != NEVER:
+        return Ordering(False, reached=outlook.unexplained, certain=False)
     exact = Frontier(history, obj, deadline, outlook)
-    if not exact.endless:
+    if not exact.indeterminate:
         return exact.search()
     try:
-        return exact.search(FAIR * (len(exact.stages) + 500) * (len(exact.endless) + 1))
+        return exact.search(
+            EFFORT_PER_RESPONSE * (len(exact.stages) + 500) * (len(exact.indeterminate) + 1)
+        )
     except GaveUp:
         loose = Frontier(history, obj, deadline, outlook, reuse=True).search()
         return exact.search() if loose.possible else replace(loose, certain=False)
 
 
-FAIR = 3
+EFFORT_PER_RESPONSE = 3
 """The number of configurations per response to try before switching strategy."""
 
-PATIENCE = 30_000
+EXPLANATION_EFFORT = 30_000
 """The effort to spend on explaining a violation, in addition to a few passes over the history."""
 
 
@@ -146,7 +150,7 @@ def _shortest(
                 best, high = _Prefix(obj, cut, ends[middle]), middle - 1
                 middle = high if step == 1 else (low + high) // 2
                 step = 0
-    except (OutOfTime, TooMuch):
+    except (OutOfTime, TooLarge):
         return replace(best, shortest=False)
     return best
 
@@ -159,22 +163,22 @@ def _without_outlook(
     """
     plain = Frontier(history, obj, deadline, Lookahead())
     try:
-        return plain.search(PATIENCE + FAIR * plain.least)
+        return plain.search(EXPLANATION_EFFORT + EFFORT_PER_RESPONSE * plain.least)
     except GaveUp:
         return None
 
 
-def _refuted(prefix: _Prefix, tried: int, deadline: float | None) -> Linearity:
+def _refuted(prefix: _Prefix, tried: int, deadline: float | None) -> LinearizabilityResult:
     clash = prefix.clash
     try:
         found = _explained(prefix, deadline)
-    except (OutOfTime, TooMuch):
+    except (OutOfTime, TooLarge):
         found = None
     others = [op for op in prefix.operations if op is not clash and op.outcome != "fail"]
     order = (*sorted(others, key=lambda op: op.invoked), clash)
     sentence = _sentence(prefix, found)
     possible = tuple(map(prefix.obj.value, found.states)) if found else ()
-    return Linearity(
+    return LinearizabilityResult(
         False, sentence, (clash,), (), order, prefix.shortest, possible=possible, tried=tried
     )
 
@@ -190,7 +194,9 @@ def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
     for outlook, reuse, effort in (plain, False, 1), (others, False, 5), (plain, True, 1):
         frontier = Frontier(ops, obj, deadline, outlook, reuse)
         try:
-            found = frontier.search(PATIENCE * effort + FAIR * frontier.least)
+            found = frontier.search(
+                EXPLANATION_EFFORT * effort + EFFORT_PER_RESPONSE * frontier.least
+            )
         except GaveUp:
             continue
         return found if found.reached == prefix.end else None
@@ -200,18 +206,20 @@ def _explained(prefix: _Prefix, deadline: float | None) -> Ordering | None:
 def _sentence(prefix: _Prefix, found: Ordering | None) -> str:
     obj, clash = prefix.obj, prefix.clash
     if clash.outcome == "fail":
-        return f"{told(clash)} and failed, but other results require that it took effect"
-    strange = obj.outlook(prefix.operations).strange == prefix.end
-    if not found or (strange and not found.states):
-        why = f"was never {obj.put}" if strange else "no linearization explains"
-        return f"{told(clash)}, which {why}"
-    could = _could(clash, obj, found)
-    if strange:
-        return f"{told(clash)}, which was never {obj.put}: {could}"
-    return f"{told(clash)}, but {could} then"
+        return (
+            f"{format_operation(clash)} and failed, but other results require that it took effect"
+        )
+    unexplained = obj.outlook(prefix.operations).unexplained == prefix.end
+    if not found or (unexplained and not found.states):
+        why = f"was never {obj.put}" if unexplained else "no linearization explains"
+        return f"{format_operation(clash)}, which {why}"
+    could = _possible_states(clash, obj, found)
+    if unexplained:
+        return f"{format_operation(clash)}, which was never {obj.put}: {could}"
+    return f"{format_operation(clash)}, but {could} then"
 
 
-def _could(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
+def _possible_states(clash: Operation, obj: Sequential[Any], found: Ordering) -> str:
     """Describe the possible states, as in "the register could only hold 2 or 3"."""
     it = "it" if clash.key is not None else f"the {obj.name}"
     choice = sorted(map(obj.words, found.states))

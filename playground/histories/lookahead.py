@@ -31,14 +31,14 @@ class Lookahead:
                state is possible from every other state.)
     rules_out  (state, call, next state) -> the position of the last invocation whose result this
                step makes impossible, or NEVER
-    strange    the position of the first out-of-thin-air response, which no earlier invocation can
+    unexplained  the position of the first out-of-thin-air response, which no earlier invocation can
                have caused, or NEVER
     """
 
     shown: Callable[[Any], bool] = lambda state: True
     hidden: Callable[[Invocation], bool] = lambda call: False
     rules_out: Callable[[Any, Invocation, Any], int] = lambda state, call, after: NEVER
-    strange: int = NEVER
+    unexplained: int = NEVER
 
 
 # ---- registers
@@ -50,14 +50,14 @@ def of_values(history: History, initial: Hashable) -> Lookahead:
     written = Counter(map(_written, filter(_writes, history)))
     written[initial] += 1
     last: dict[Hashable, int] = {}
-    strange = []
+    unexplained = []
     first = {initial: NEVER}
     for op in filter(_writes, history):
         first[_written(op)] = min(first.get(_written(op), op.invoked), op.invoked)
     for op in _answered(history, "read"):
         last[op.result] = max(last.get(op.result, NEVER), op.invoked)
         if op.result not in first or first[op.result] > (op.responded or 0):
-            strange.append(op.responded or 0)
+            unexplained.append(op.responded or 0)
     shown = frozenset(compared | last.keys())
 
     def hidden(call: Invocation) -> bool:
@@ -68,7 +68,7 @@ def of_values(history: History, initial: Hashable) -> Lookahead:
         """A value that only one operation can have written must persist until it is read."""
         return last.get(state, NEVER) if state != after and written[state] == 1 else NEVER
 
-    return Lookahead(shown.__contains__, hidden, rules_out, min(strange, default=NEVER))
+    return Lookahead(shown.__contains__, hidden, rules_out, min(unexplained, default=NEVER))
 
 
 def _writes(op: Operation) -> bool:
@@ -119,16 +119,16 @@ def of_texts(history: History, initial: Hashable) -> Lookahead:
     written = Counter(
         str(op.value) for op in history if op.outcome != "fail" and op.f in ("put", "append")
     )
-    puzzle = _Puzzle(frozenset(written) - {""}, str(initial))
-    answers = [ReadResult(called[text], text, *puzzle.solve(text)) for text in texts]
+    decomposer = _Decomposer(frozenset(written) - {""}, str(initial))
+    answers = [ReadResult(called[text], text, *decomposer.solve(text)) for text in texts]
     made = {answer.text for answer in answers if answer.ways}
-    strange = (op.responded for op in _answered(history, "get") if str(op.result) not in made)
+    unexplained = (op.responded for op in _answered(history, "get") if str(op.result) not in made)
     rules_out = Lookahead.rules_out
     if not any(
         op.f == "put" and op.value == "" for op in history
     ):  # else it may restart at any time
         rules_out = _growth(written, str(initial), [a for a in answers if a.ways == 1])
-    return Lookahead(shown, hidden, rules_out, min((s or 0 for s in strange), default=NEVER))
+    return Lookahead(shown, hidden, rules_out, min((s or 0 for s in unexplained), default=NEVER))
 
 
 def _growth(
@@ -162,7 +162,7 @@ def _growth(
     return rules_out
 
 
-class _Puzzle:
+class _Decomposer:
     """Decomposes strings into written pieces, reusing work on the previous string's prefix."""
 
     def __init__(self, pieces: frozenset[str], begin: str) -> None:

@@ -20,8 +20,8 @@ from playground.histories.history import (
     History,
     Invocation,
     Operation,
-    named,
-    said,
+    format_process,
+    format_value,
 )
 from playground.histories.lookahead import Lookahead, of_texts, of_values
 from playground.values import Map
@@ -74,7 +74,7 @@ class Sequential(Generic[S]):
 
     def words(self, state: S) -> str:
         """Describe a state, in words that follow `verb`."""
-        return said(self.value(state))
+        return format_value(self.value(state))
 
     def unknown_call(self, call: Invocation) -> BadHistory:
         return BadHistory(unknown(f"operation of a {self.name}", call.f, self.calls))
@@ -198,7 +198,10 @@ class MultiRegister(Sequential[Map[Hashable, Hashable]]):
         return call.f == "txn" and all(f in READS for f, _, _ in _parts(call))
 
     def words(self, state: Map[Hashable, Hashable]) -> str:
-        return " and ".join(f"{said(k)} = {said(v)}" for k, v in state.items()) or "nothing"
+        return (
+            " and ".join(f"{format_value(k)} = {format_value(v)}" for k, v in state.items())
+            or "nothing"
+        )
 
 
 @dataclass(frozen=True)
@@ -245,7 +248,7 @@ class OwnedMutex(Sequential[Hashable]):
         raise self.unknown_call(call)
 
     def words(self, state: Hashable) -> str:
-        return "free" if state is None else f"held by {named(state)}"
+        return "free" if state is None else f"held by {format_process(state)}"
 
 
 @dataclass(frozen=True)
@@ -283,7 +286,7 @@ def _pair(call: Invocation) -> tuple[Hashable, Hashable]:
     match call.value:
         case (old, new):
             return old, new
-    raise BadHistory(f"cas needs a pair, the old and the new value, not {said(call.value)}")
+    raise BadHistory(f"cas needs a pair, the old and the new value, not {format_value(call.value)}")
 
 
 def _parts(call: Invocation) -> tuple[tuple[Any, Hashable, Hashable], ...]:
@@ -291,4 +294,6 @@ def _parts(call: Invocation) -> tuple[tuple[Any, Hashable, Hashable], ...]:
         isinstance(part, tuple) and len(part) == 3 for part in call.value
     ):
         return call.value
-    raise BadHistory(f"txn needs a list of triples such as (read, x, -), not {said(call.value)}")
+    raise BadHistory(
+        f"txn needs a list of triples such as (read, x, -), not {format_value(call.value)}"
+    )

@@ -19,13 +19,13 @@ from typing import Any, NamedTuple
 from playground.histories.frontier import GaveUp, OutOfTime, Path, StepTable, unwound
 from playground.histories.history import (
     UNKNOWN,
+    CheckResult,
     History,
-    Judgement,
     Operation,
     by_process,
-    listed,
-    named,
-    told,
+    format_operation,
+    format_operations,
+    format_process,
 )
 from playground.histories.lookahead import Lookahead
 from playground.histories.objects import Sequential, keyed
@@ -54,67 +54,71 @@ class Budget:
 
 def one_copy_serializable(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
-) -> Judgement:
+) -> CheckResult:
     """Check whether any order of the operations explains all results.
 
     seconds, most  limits on time and configurations, after which the verdict is unknown
     """
     chains = [(op,) for op in history if op.outcome != "fail"]
-    return _judged("order of the operations explains", chains, obj, Budget(seconds, most))
+    return _check("order of the operations explains", chains, obj, Budget(seconds, most))
 
 
 def sequential(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
-) -> Judgement:
+) -> CheckResult:
     """Check whether an order that respects program order explains all results."""
     what, chains = "order that respects program order explains", by_process(history)
-    return _judged(what, list(chains.values()), obj, Budget(seconds, most))
+    return _check(what, list(chains.values()), obj, Budget(seconds, most))
 
 
 def fifo(
     history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
-) -> Judgement:
+) -> CheckResult:
     """Check whether each process sees every other process's writes in program order."""
     lines, budget = by_process(history), Budget(seconds, most)
     for process, own in lines.items():
-        others = (map(_unasked, line) for other, line in lines.items() if other != process)
+        others = (map(_without_result, line) for other, line in lines.items() if other != process)
         try:
             if find_order([own, *map(tuple, others)], keyed(obj), budget) is None:
-                clash = f"no order of all writes explains what {named(process)} saw: {listed(own)}"
-                return Judgement(False, clash, own)
+                clash = f"no order of all writes explains what {format_process(process)} saw: {format_operations(own)}"
+                return CheckResult(False, clash, own)
         except (OutOfTime, GaveUp):
-            return Judgement(None, f"no answer {budget.over}")
-    return Judgement(True)
+            return CheckResult(None, f"no answer {budget.over}")
+    return CheckResult(True)
 
 
-def _judged(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> Judgement:
+def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> CheckResult:
     store = keyed(obj)
     try:
         if find_order(chains, store, budget) is not None:
-            return Judgement(True)
+            return CheckResult(True)
     except (OutOfTime, GaveUp):
-        return Judgement(None, f"no answer {budget.over}")
-    guilty = _guilty(chains, store, budget)
+        return CheckResult(None, f"no answer {budget.over}")
+    culprit = _culprit(chains, store, budget)
     clash = f"no {what} all results"
-    if guilty:
-        clash += f"; the offending one: {told(guilty[0])}"
-    return Judgement(False, clash, guilty)
+    if culprit:
+        clash += f"; the offending one: {format_operation(culprit[0])}"
+    return CheckResult(False, clash, culprit)
 
 
-def _guilty(chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> tuple[Operation, ...]:
+def _culprit(
+    chains: Sequence[Chain], obj: Sequential[Any], budget: Budget
+) -> tuple[Operation, ...]:
     """Return the last operation whose result alone prevents an order, if one is found in time."""
     answers = [op for chain in chains for op in chain if op.result is not UNKNOWN]
-    for guilty in sorted(answers, key=lambda op: -op.invoked):
-        without = [[_unasked(op) if op is guilty else op for op in chain] for chain in chains]
+    for culprit in sorted(answers, key=lambda op: -op.invoked):
+        without = [
+            [_without_result(op) if op is culprit else op for op in chain] for chain in chains
+        ]
         try:
             if find_order(without, obj, budget) is not None:
-                return (guilty,)
+                return (culprit,)
         except (OutOfTime, GaveUp):
             break
     return ()
 
 
-def _unasked(op: Operation) -> Operation:
+def _without_result(op: Operation) -> Operation:
     return replace(op, result=UNKNOWN)
 
 

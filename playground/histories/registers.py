@@ -22,35 +22,37 @@ from itertools import accumulate
 from playground.histories.errors import BadHistory, unknown
 from playground.histories.history import (
     UNKNOWN,
+    CheckResult,
     History,
-    Judgement,
     Operation,
     by_key,
-    listed,
-    said,
-    told,
+    format_operation,
+    format_operations,
+    format_value,
 )
-from playground.histories.linear import Linearity, linearizable
+from playground.histories.linear import LinearizabilityResult, linearizable
 from playground.histories.objects import Register
 
 
-def safe(history: History, initial: Hashable = None) -> Judgement:
+def safe(history: History, initial: Hashable = None) -> CheckResult:
     """Check that each read that overlaps no write returns the last value written."""
-    return _judged(history, initial, _safe)
+    return _check(history, initial, _safe)
 
 
-def regular(history: History, initial: Hashable = None) -> Judgement:
+def regular(history: History, initial: Hashable = None) -> CheckResult:
     """Check that each read returns the last value written or that of a concurrent write."""
-    return _judged(history, initial, _regular)
+    return _check(history, initial, _regular)
 
 
-def atomic(history: History, initial: Hashable = None, seconds: float | None = None) -> Linearity:
+def atomic(
+    history: History, initial: Hashable = None, seconds: float | None = None
+) -> LinearizabilityResult:
     """Check that the history is linearizable."""
-    plain = [replace(op, f="read" if looks(op) else "write") for op in history]
+    plain = [replace(op, f="read" if is_read(op) else "write") for op in history]
     return linearizable(plain, Register(initial), seconds)
 
 
-def looks(op: Operation) -> bool:
+def is_read(op: Operation) -> bool:
     """Return True for a read and False for a write. Raises BadHistory for anything else."""
     if op.f in ("read", "get"):
         return True
@@ -62,14 +64,14 @@ def looks(op: Operation) -> bool:
 Check = Callable[["_Writes", Operation, Hashable], bool]
 
 
-def _judged(history: History, initial: Hashable, check: Check) -> Judgement:
+def _check(history: History, initial: Hashable, check: Check) -> CheckResult:
     for part in by_key(history).values():
-        writes = _Writes([op for op in part if not looks(op) and op.outcome != "fail"])
+        writes = _Writes([op for op in part if not is_read(op) and op.outcome != "fail"])
         for read in part:
-            says = looks(read) and read.outcome == "ok" and read.result is not UNKNOWN
-            if says and not check(writes, read, initial):
+            informative = is_read(read) and read.outcome == "ok" and read.result is not UNKNOWN
+            if informative and not check(writes, read, initial):
                 return _refuted(writes, read, initial, check is _safe)
-    return Judgement(True)
+    return CheckResult(True)
 
 
 def _safe(writes: _Writes, read: Operation, initial: Hashable) -> bool:
@@ -84,7 +86,7 @@ def _regular(writes: _Writes, read: Operation, initial: Hashable) -> bool:
 
 
 NEVER = -1
-ENDLESS = 1 << 62
+UNBOUNDED = 1 << 62
 
 
 class _Writes:
@@ -105,7 +107,7 @@ class _Writes:
         for write in sorted(writes, key=lambda w: w.invoked):
             calls, ends = self.by_value.setdefault(write.value, ([], []))
             calls.append(write.invoked)
-            end = ENDLESS if write.responded is None else write.responded
+            end = UNBOUNDED if write.responded is None else write.responded
             ends.append(max(end, ends[-1]) if ends else end)
 
     def settled(self, read: Operation) -> int:
@@ -127,13 +129,15 @@ class _Writes:
         return begun > 0 and ends[begun - 1] >= settled
 
 
-def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) -> Judgement:
+def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) -> CheckResult:
     """Return a false verdict that lists the values the read was allowed to return."""
     settled = writes.settled(read)
     before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
     overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
     allowed = [*before, *overlapping]
     values = [write.value for write in allowed] + [initial] * (not before)
-    expected = " or ".join(dict.fromkeys(map(said, values)))
-    why = f": {listed(allowed)}" if allowed else ""
-    return Judgement(False, f"{told(read)}, but should have read {expected}{why}", (*allowed, read))
+    expected = " or ".join(dict.fromkeys(map(format_value, values)))
+    why = f": {format_operations(allowed)}" if allowed else ""
+    return CheckResult(
+        False, f"{format_operation(read)}, but should have read {expected}{why}", (*allowed, read)
+    )

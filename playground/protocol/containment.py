@@ -98,15 +98,15 @@ def in_plain_words(error: BaseException) -> str:
 
 
 def _reason(error: BaseException) -> str:
-    said = " ".join(str(error).split())
+    problem = " ".join(str(error).split())
     match error:
         case KeyError(args=[key]):
             return f"there is no entry for {text(key)}"
         case LookupError() | StopIteration():
             return "an expected entry is missing"
-        case ValueError() if re.search(r"not in (tuple|list)|\(\).* empty", said):
+        case ValueError() if re.search(r"not in (tuple|list)|\(\).* empty", problem):
             return "an expected entry is missing"
-        case ValueError() if "to unpack" in said:
+        case ValueError() if "to unpack" in problem:
             return "a value has the wrong number of parts"
         case TypeError() | AttributeError():
             return "a value is missing or has the wrong type"
@@ -116,4 +116,4 @@ def _reason(error: BaseException) -> str:
             return "a number is too large"
         case RecursionError():
             return "it would never finish"
-    return said.partition("; ")[0] or "an assumption of the code does not hold"
+    return problem.partition("; ")[0] or "an assumption of the code does not hold"

@@ -14,7 +14,7 @@ R = TypeVar("R", bound=Role)
 
 
 @dataclass(frozen=True)
-class _Diary(Trace[Any]):
+class _StateHistory(Trace[Any]):
     entry: Callable[[Any, Event | None], Any] = field(kw_only=True)
 
     def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
@@ -34,4 +34,4 @@ def diary(role: type[R], entry: Callable[[R, Event | None], Any]) -> Trace[Any]:
 
     An entry that is None, or equal to the node's previous entry, is not recorded.
     """
-    return _Diary(role, entry=entry)
+    return _StateHistory(role, entry=entry)

@@ -7,17 +7,17 @@ from collections.abc import Callable, Container, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from playground.histories.history import UNKNOWN, History, Operation, said
-from playground.histories.linear import Linearity
+from playground.histories.history import UNKNOWN, History, Operation, format_value
+from playground.histories.linear import LinearizabilityResult
 from playground.protocol.pictures import Bar, Cell, Mark, Timeline
 
-Judge = Callable[[History], Linearity]
+Checker = Callable[[History], LinearizabilityResult]
 
 RECENT = 4
 """The number of operations listed in the note about a possible linearization."""
 
 
-def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
+def over_time(history: History, judge: Checker, excused: Container[int] = ()) -> Timeline:
     """Return a timeline of each client's operations. It marks the first operation that cannot be
     linearized, and the operation that it should have observed.
     """
@@ -26,10 +26,10 @@ def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> T
         return Timeline(_lanes(history, {}), _order(verdict.order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
-    note = f"no linearization explains {_whose(culprit)}"
+    note = f"no linearization explains {_with_process(culprit)}"
     if missed := _missed(culprit, others, judge):
         marks[missed.invoked] = "warn"
-        note = f"{_whose(culprit)} is stale after {_whose(missed)}"
+        note = f"{_with_process(culprit)} is stale after {_with_process(missed)}"
     return Timeline(_lanes(history, marks), Cell(note, "bad"))
 
 
@@ -43,7 +43,7 @@ def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar
     return [*lanes.items()]
 
 
-def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
+def _missed(culprit: Operation, others: list[Operation], check: Checker) -> Operation | None:
     """Return the last operation that the culprit would have to overlap to be linearizable."""
     earlier = [op for op in others if op.before(culprit)]
     earlier.sort(key=lambda op: -(op.responded or 0))
@@ -51,7 +51,7 @@ def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operat
 
     def excuses(op: Operation) -> bool:
         moved = replace(_spaced(culprit), process=None, invoked=2 * (op.responded or 0) - 1)
-        return bool(judge(sorted([*spaced, moved], key=lambda each: each.invoked)))
+        return bool(check(sorted([*spaced, moved], key=lambda each: each.invoked)))
 
     at = bisect_left(earlier, True, key=excuses)
     return earlier[at] if at < len(earlier) else None
@@ -72,7 +72,7 @@ def _order(order: Sequence[Operation]) -> str:
     return f"possible order: {', '.join(told)}"
 
 
-def _whose(op: Operation) -> str:
+def _with_process(op: Operation) -> str:
     return f"{op.process}'s {_brief(op)}"
 
 
@@ -84,4 +84,4 @@ def _brief(op: Operation) -> str:
 
 
 def _plain(value: object) -> str:
-    return value if isinstance(value, str) else said(value)
+    return value if isinstance(value, str) else format_value(value)

@@ -38,8 +38,8 @@ class Measure(Record):
         if found is None:
             return ()
         numbers: tuple[Any, ...] = tuple(found) if isinstance(found, Iterable) else (found,)
-        if strange := [n for n in numbers if not isinstance(n, Number)]:
-            raise TypeError(f"it returned {strange[0]!r}, which is not a number")
+        if unknown := [n for n in numbers if not isinstance(n, Number)]:
+            raise TypeError(f"it returned {unknown[0]!r}, which is not a number")
         return numbers
 
 

@@ -96,9 +96,9 @@ class Property:
             return
         from difflib import get_close_matches  # imported late to keep start-up fast
 
-        for strange in sorted(self.needs - EVERYTHING):
-            near = get_close_matches(strange, EVERYTHING, 1) or [", ".join(sorted(EVERYTHING))]
-            warn(f"{self.name} needs unknown assumption {strange!r}; use {near[0]}", stacklevel=4)
+        for unknown in sorted(self.needs - EVERYTHING):
+            near = get_close_matches(unknown, EVERYTHING, 1) or [", ".join(sorted(EVERYTHING))]
+            warn(f"{self.name} needs unknown assumption {unknown!r}; use {near[0]}", stacklevel=4)
 
     def known_as(
         self, *ids: str, needs: Iterable[Assumption] | None = None, label: str = ""
@@ -126,9 +126,9 @@ class Property:
 
     def _evaluate(self, systems: Sequence[System]) -> Verdict:
         if self.each is None:
-            return _said(self.check(*systems))
+            return _require_verdict(self.check(*systems))
         for nodes in _each(self.each, systems):
-            if not (verdict := _said(self.check(*nodes))):
+            if not (verdict := _require_verdict(self.check(*nodes))):
                 return verdict
         return True
 
@@ -166,7 +166,7 @@ def _whole_nodes(system: System) -> Iterator[Role]:
         at += sum(1 for _ in stack(parts[at]))
 
 
-def _said(verdict: Verdict | None) -> Verdict:
+def _require_verdict(verdict: Verdict | None) -> Verdict:
     """Return the verdict, or raise TypeError if the check returned None."""
     if verdict is None:
         raise TypeError("it returned None; return True, False or a Clash")

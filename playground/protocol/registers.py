@@ -22,7 +22,7 @@ from functools import lru_cache
 from typing import Any
 
 from playground.histories import causality, history, orders, registers
-from playground.histories.history import History, Judgement
+from playground.histories.history import CheckResult, History
 from playground.histories.objects import Register
 from playground.protocol.display import label_as
 from playground.protocol.events import Crashed, Decision, Event, Input, Pid
@@ -99,61 +99,61 @@ PATIENCE = 5_000
 @always(sees=[operations], label="Safe Register")
 def safe(system: System) -> Verdict:
     """A read that overlaps no write returns the last value written."""
-    return _judged(registers.safe, system)
+    return _check(registers.safe, system)
 
 
 @always(sees=[operations], label="Regular Register")
 def regular(system: System) -> Verdict:
     """A read returns the last value written before it, or the value of a concurrent write."""
-    return _judged(registers.regular, system)
+    return _check(registers.regular, system)
 
 
 @always(sees=[operations], label="Linearizability")
 def atomic(system: System) -> Verdict:
     """Each operation appears to take effect at one instant between invocation and response."""
-    return _judged(registers.atomic, system)
+    return _check(registers.atomic, system)
 
 
 @always(sees=[operations], label="Causal Consistency")
 def causal(system: System) -> Verdict:
     """No client reads a value that is superseded by a write in its causal past."""
-    return _judged(causality.causal, system)
+    return _check(causality.causal, system)
 
 
 @always(sees=[operations], label="Sequential Consistency")
 def sequential(system: System) -> Verdict:
     """One total order of all operations explains all results and respects each client's order."""
-    return _judged(lambda told: orders.sequential(told, Register(), most=PATIENCE), system)
+    return _check(lambda told: orders.sequential(told, Register(), most=PATIENCE), system)
 
 
 @always(sees=[operations], label="FIFO Consistency")
 def fifo(system: System) -> Verdict:
     """Every client sees another client's writes in the order in which they were issued."""
-    return _judged(lambda told: orders.fifo(told, Register(), most=PATIENCE), system)
+    return _check(lambda told: orders.fifo(told, Register(), most=PATIENCE), system)
 
 
 @always(sees=[operations], label="Read Your Writes")
 def read_your_writes(system: System) -> Verdict:
     """A client reads its own latest write, or a newer one."""
-    return _judged(causality.read_your_writes, system)
+    return _check(causality.read_your_writes, system)
 
 
 @always(sees=[operations], label="Monotonic Reads")
 def monotonic_reads(system: System) -> Verdict:
     """A client never reads an older value than it has read before."""
-    return _judged(causality.monotonic_reads, system)
+    return _check(causality.monotonic_reads, system)
 
 
 @always(sees=[operations], label="Monotonic Writes")
 def monotonic_writes(system: System) -> Verdict:
     """A client that sees a write also sees the writer's earlier writes."""
-    return _judged(causality.monotonic_writes, system)
+    return _check(causality.monotonic_writes, system)
 
 
 @always(sees=[operations], label="Writes Follow Reads")
 def writes_follow_reads(system: System) -> Verdict:
     """A client that sees a write also sees the writes that the writer had read before."""
-    return _judged(causality.writes_follow_reads, system)
+    return _check(causality.writes_follow_reads, system)
 
 
 @eventually(sees=[operations], lasting=False, label="Termination")
@@ -208,6 +208,6 @@ def _call(recorder: history.Recorder, pid: Pid, asked: Event) -> None:
         recorder.invoke(pid, "read", None, key)
 
 
-def _judged(judge: Callable[[History], Judgement], system: System) -> Verdict:
-    judgement = judge(history_of(system.told(operations)))
-    return judgement.holds is not False or Clash(judgement.clash)
+def _check(check: Callable[[History], CheckResult], system: System) -> Verdict:
+    result = check(history_of(system.told(operations)))
+    return result.holds is not False or Clash(result.clash)

@@ -122,8 +122,8 @@ class Role(_Record):
         cls._given = tuple(f.name for f in declared if is_given(f, cls._assigned))
         for f in declared:
             if f.name in own and f.name in cls._given and "given" not in f.metadata:
-                said = f"{cls.__name__}.{f.name} is assigned, so it is not a constant: declare"
-                warn(f"{said} {f.name}: ... = from_setup(), or give it a default", stacklevel=2)
+                problem = f"{cls.__name__}.{f.name} is assigned, so it is not a constant: declare"
+                warn(f"{problem} {f.name}: ... = from_setup(), or give it a default", stacklevel=2)
         firsts = {f.name: first_value(f, f.name in cls._given) for f in declared}
         cls._first_values = {name: first for name, first in firsts.items() if first}
         below = {f.name: f.metadata for f in fields(cls) if "layer" in f.metadata}
@@ -143,8 +143,10 @@ class Role(_Record):
         """Raise TypeError for a name that shadows a Role method or refers to an unknown layer."""
         for name in (*cls.names(), *own_handlers(cls, cls._makers).values()):
             if name not in _YIELDING and callable(getattr(Role, name, None)):
-                said = f"needs another name: every Role has a {name}()"  # `start` would run unasked
-                raise TypeError(f"{cls.__name__}.{name} {said}")
+                problem = (
+                    f"needs another name: every Role has a {name}()"  # `start` would run unasked
+                )
+                raise TypeError(f"{cls.__name__}.{name} {problem}")
         for name in (*cls._over.values(), *(of for of, _ in cls._hears)):
             if name not in cls.layers:
                 raise TypeError(f"{cls.__name__} has no layer {name!r}")
@@ -313,8 +315,8 @@ _original: Any = vars(_Record)["_original"]
 
 def _mutable(node: Role, name: str, value: object) -> TypeError:
     kind = type(value)
-    said = f"a {kind.__name__} is mutable; use {_MUTABLE[kind]}"
-    return TypeError(f"{type(node).__name__}.{name}: {said}")
+    problem = f"a {kind.__name__} is mutable; use {_MUTABLE[kind]}"
+    return TypeError(f"{type(node).__name__}.{name}: {problem}")
 
 
 def _hash(self: Role) -> int:

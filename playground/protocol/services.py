@@ -228,9 +228,9 @@ executions = outputs(Executed)
 def linearizable(system: System) -> Verdict:
     """Each operation appears to take effect at one instant between invocation and response."""
     for kind in {client.object for client in system.all(Client)}:
-        judgement = judged(history_of(system.told(operations), kind), OBJECTS[kind])
-        if judgement.holds is False:
-            return Clash(judgement.clash)
+        result = judged(history_of(system.told(operations), kind), OBJECTS[kind])
+        if result.holds is False:
+            return Clash(result.clash)
     return True
 
 
@@ -243,9 +243,9 @@ def sequential(system: System) -> Verdict:
     """One total order of all operations explains all results and respects each client's order."""
     for kind in {client.object for client in system.all(Client)}:
         told = history_of(system.told(operations), kind)
-        judgement = orders.sequential(told, OBJECTS[kind], most=PATIENCE)
-        if judgement.holds is False:
-            return Clash(judgement.clash)
+        result = orders.sequential(told, OBJECTS[kind], most=PATIENCE)
+        if result.holds is False:
+            return Clash(result.clash)
     return True
 
 

@@ -9,7 +9,7 @@ from playground.recordings.places import Source
 from playground.text.encodings import decoded
 from playground.text.errors import BadInput, Place
 
-LARGEST = 100_000_000
+MAX_BYTES = 100_000_000
 """The maximum file size in bytes: about 700,000 operations, which need 1.5 GB of memory."""
 
 BINARY = {
@@ -23,9 +23,9 @@ BINARY = {
 def open_source(path: Path) -> Source:
     """Read a file, or standard input for "-", and normalise its line endings. Raises BadInput."""
     content = _content(path)
-    if len(content) > LARGEST:
+    if len(content) > MAX_BYTES:
         raise BadInput(
-            f"{path} has more than {LARGEST // 1_000_000} MB; check a part of it, or key by key"
+            f"{path} has more than {MAX_BYTES // 1_000_000} MB; check a part of it, or key by key"
         )
     for begin, sentence in BINARY.items():
         if content.startswith(begin):
@@ -38,9 +38,9 @@ def _content(path: Path) -> bytes:
     """Read at most one byte beyond the limit, since a device or pipe may never end."""
     try:
         if str(path) == "-":
-            return sys.stdin.buffer.read(LARGEST + 1)
+            return sys.stdin.buffer.read(MAX_BYTES + 1)
         with path.open("rb") as file:
-            return file.read(LARGEST + 1)
+            return file.read(MAX_BYTES + 1)
     except OSError as failed:
         raise BadInput(f"{path} can't be read: {failed.strerror or failed}") from None
     except ValueError as failed:  # a path with a null byte

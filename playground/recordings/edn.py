@@ -29,7 +29,7 @@ from playground.text.errors import BadInput
 from playground.text.numbers import MAX_LENGTH
 from playground.values import Map, text
 
-DEEPEST = 200
+MAX_DEPTH = 200
 """The maximum nesting depth. Hashing deeper forms would overflow Python's stack."""
 
 
@@ -173,8 +173,8 @@ class _Reader:
             )
 
     def _open(self, sign: str, at: int) -> None:
-        if len(self.frames) > DEEPEST:
-            raise self.source.bad(f"forms are nested more than {DEEPEST} deep", at)
+        if len(self.frames) > MAX_DEPTH:
+            raise self.source.bad(f"forms are nested more than {MAX_DEPTH} deep", at)
         self.frames.append(_Frame(sign, at, []))
 
     def _close(self, sign: str, at: int) -> None:

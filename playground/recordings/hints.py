@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 from playground.histories.errors import BadHistory
-from playground.histories.history import Judgement, Operation, named, until
-from playground.histories.linear import Linearity, linearizable
+from playground.histories.history import CheckResult, Operation, format_process, until
+from playground.histories.linear import LinearizabilityResult, linearizable
 from playground.histories.objects import Sequential
 from playground.recordings.edn import written
 from playground.recordings.jepsen import Recording
@@ -16,11 +16,11 @@ from playground.text.english import quantity
 from playground.text.shell import quote
 from playground.values import Map
 
-PATIENCE = 1.0
+HINT_SECONDS = 1.0
 """The time limit for each hint, in seconds."""
 
 
-def hints(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
+def hints(recording: Recording, judged: CheckResult, seconds: float) -> list[str]:
     return [*_repairs(recording, judged, seconds), *_unchecked(recording)]
 
 
@@ -33,13 +33,13 @@ def _unchecked(recording: Recording) -> Iterator[str]:
         )
 
 
-def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[str]:
+def _repairs(recording: Recording, result: CheckResult, seconds: float) -> list[str]:
     """Suggest changes that would make the history linearizable up to the violation."""
-    if not isinstance(judged, Linearity) or judged.holds is not False:
+    if not isinstance(result, LinearizabilityResult) or result.holds is not False:
         return []
-    seconds = min(seconds, PATIENCE)
+    seconds = min(seconds, HINT_SECONDS)
     try:
-        found = [*_failed(recording, judged, seconds)] or [*_initial(recording, judged, seconds)]
+        found = [*_failed(recording, result, seconds)] or [*_initial(recording, result, seconds)]
     except BadHistory:  # too large to be checked again
         found = []
     if recording.untimely:
@@ -52,9 +52,9 @@ def _repairs(recording: Recording, judged: Judgement, seconds: float) -> list[st
     return found
 
 
-def _failed(recording: Recording, judged: Linearity, seconds: float) -> Iterator[str]:
+def _failed(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
     """Yield a hint about an operation that is marked as failed but must have taken effect."""
-    clash = judged.prefix[-1]
+    clash = result.prefix[-1]
     part = [op for op in recording.operations if op.key == clash.key]
     known = until(part, clash.responded or 0)
     failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
@@ -66,7 +66,7 @@ def _failed(recording: Recording, judged: Linearity, seconds: float) -> Iterator
         if wrong := failed.get((op.process, op.invoked)):
             yield (
                 f"Line {recording.lines[wrong.responded or 0]} marks the {wrong.f} of "
-                f"{named(wrong.process)} as :fail, but these results are consistent if it took "
+                f"{format_process(wrong.process)} as :fail, but these results are consistent if it took "
                 "effect. Record an unknown outcome, such as a timeout, as :info."
             )
             return
@@ -76,13 +76,13 @@ def _unknown(op: Operation) -> Operation:
     return replace(op, outcome="info", responded=None)
 
 
-def _initial(recording: Recording, judged: Linearity, seconds: float) -> Iterator[str]:
-    clash = judged.prefix[-1]
+def _initial(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
+    clash = result.prefix[-1]
     obj = recording.obj.at(clash.key)
     state = obj.needed(clash)
     if state is None or state == obj.initial:
         return
-    if linearizable(judged.prefix, replace(obj, initial=state), seconds):
+    if linearizable(result.prefix, replace(obj, initial=state), seconds):
         yield f"If this was the initial state, pass {_option(obj, state, clash.key)}."
 
 

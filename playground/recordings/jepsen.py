@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from playground.histories.errors import BadHistory
-from playground.histories.history import Operation, Recorder, named, said
+from playground.histories.history import Operation, Recorder, format_process, format_value
 from playground.histories.objects import Sequential
 from playground.recordings.decoding import open_source
 from playground.recordings.entries import Entry
@@ -172,7 +172,7 @@ class _Reading:
             if who in self.since:
                 line = self.source.line(self.since[who].at)
                 raise BadHistory(
-                    f"{named(who)} calls {entry.f}, but its {self.since[who].f} of line {line} "
+                    f"{format_process(who)} calls {entry.f}, but its {self.since[who].f} of line {line} "
                     "is still pending"
                 )
             self.since[who] = entry
@@ -198,7 +198,9 @@ class _Reading:
         if entry.f != op.f:
             raise self._mismatch(entry, entry.f, op.f)
         if entry.key not in (None, op.key):
-            raise self._mismatch(entry, f"key {said(entry.key)}", f"key {said(op.key)}")
+            raise self._mismatch(
+                entry, f"key {format_value(entry.key)}", f"key {format_value(op.key)}"
+            )
         return op
 
     def _complete(self, entry: Entry, op: Operation) -> None:
@@ -208,12 +210,14 @@ class _Reading:
         if value is not None and op.value is None:
             self.recorder.amend(op.process, value)
         elif value not in (None, op.value):
-            raise self._mismatch(entry, f"{op.f} {said(value)}", f"{op.f} {said(op.value)}")
+            raise self._mismatch(
+                entry, f"{op.f} {format_value(value)}", f"{op.f} {format_value(op.value)}"
+            )
 
     def _mismatch(self, entry: Entry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.since[entry.process].at)
         return BadHistory(
-            f"{named(entry.process)} gets a response to {answered}, but its call in line {line} "
+            f"{format_process(entry.process)} gets a response to {answered}, but its call in line {line} "
             f"is {called}"
         )
 

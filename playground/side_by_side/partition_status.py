@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from playground.core import World
 from playground.histories import registers as kinds
 from playground.histories.causality import convergent
-from playground.histories.history import UNKNOWN, History, said
+from playground.histories.history import UNKNOWN, History, format_value
 from playground.protocol import Crashed, Event, Input, Pid, registers, services
 from playground.session.session import Session
 from playground.views.view import positional
@@ -150,7 +150,7 @@ def _told(last: Event) -> str:
         case Input() | Crashed():
             return ""
         case registers.Returned(value):
-            return said(value)
+            return format_value(value)
     return positional(last)
 
 
@@ -173,7 +173,7 @@ def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
 
 def consistent(history: History, readers: Collection[Pid]) -> bool | None:
     """Check that all writes and these clients' reads are linearizable; None without any reads."""
-    reads = {op for op in history if kinds.looks(op)}
+    reads = {op for op in history if kinds.is_read(op)}
     own = {op for op in reads if op.process in readers and op.result is not UNKNOWN}
     if not any(op.responded is not None for op in own):
         return None

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from playground.histories.history import Operation, told
+from playground.histories.history import Operation, format_operation
 
 COLUMNS = 48
 """The maximum width of the bars."""
@@ -43,12 +43,12 @@ def drawn(
     times = sorted({t for op in operations for t in (op.invoked, op.responded) if t is not None})
     columns = min(COLUMNS, 4 * len(times))
     column = {t: i * (columns - 1) // max(len(times) - 1, 1) for i, t in enumerate(times)}
-    width = max((len(told(op)) for op in operations), default=0)
+    width = max((len(format_operation(op)) for op in operations), default=0)
     lines = []
     for op in operations:
         bar = _bar(op, column, columns).ljust(columns + 1)
         mark = ", the conflict" if op is clash else ""
-        lines.append(f"{told(op).ljust(width)}  {bar}  {_when(op, place, unit)}{mark}")
+        lines.append(f"{format_operation(op).ljust(width)}  {bar}  {_when(op, place, unit)}{mark}")
     return lines
 
 

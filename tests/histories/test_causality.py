@@ -17,7 +17,7 @@ from playground.histories.causality import (
     read_your_writes,
     writes_follow_reads,
 )
-from playground.histories.history import UNKNOWN, History, Invocation, Judgement, Operation
+from playground.histories.history import UNKNOWN, CheckResult, History, Invocation, Operation
 from playground.histories.objects import Register
 from playground.histories.orders import sequential
 from tests.histories.histories import REGISTER, TWO_KEYS, brute_causal, history, simulated, small
@@ -48,9 +48,9 @@ LOST_RING = keyed(
 def test_an_answer_that_is_seen_before_its_question_is_not_causal() -> None:
     """cs_lost_ring: p3 reads that p2 is glad, and then that the ring is still lost."""
     answer = Operation("p3", "read", None, "glad", "ok", 54, 55, "chat")
-    judged = causal([*LOST_RING, answer])
-    assert not judged
-    assert judged.clash == (
+    result = causal([*LOST_RING, answer])
+    assert not result
+    assert result.clash == (
         "p3 read lost from ring, but later in its causal past p1 wrote found to ring"
     )
     assert causal(LOST_RING), "who has not seen the answer may still read the old question"
@@ -74,13 +74,13 @@ def test_a_stale_read_is_causal_until_one_knows_better() -> None:
 
 
 def test_what_nobody_wrote_is_not_causal() -> None:
-    judged = causal(history("1: [read =7]"))
-    assert judged.clash == "1 read 7, which was never written"
+    result = causal(history("1: [read =7]"))
+    assert result.clash == "1 read 7, which was never written"
 
 
 def test_to_read_what_is_written_later_because_of_it_is_not_causal() -> None:
-    judged = causal(history("1: [read =1] [write 2]", "2: [read =2] [write 1]"))
-    assert judged.clash == "1 read 1, which causally depends on itself"
+    result = causal(history("1: [read =1] [write 2]", "2: [read =2] [write 1]"))
+    assert result.clash == "1 read 1, which causally depends on itself"
 
 
 def test_if_two_wrote_the_same_value_either_may_have_been_read() -> None:
@@ -112,8 +112,8 @@ def test_who_does_not_know_whether_its_write_took_effect_need_not_see_it() -> No
 
 def test_who_does_not_read_its_own_write() -> None:
     ops = history("1: [write 1] [write 2] [read =1]")
-    judged = read_your_writes(ops)
-    assert judged.clash == "1 read 1, which is stale because 1 wrote 2"
+    result = read_your_writes(ops)
+    assert result.clash == "1 read 1, which is stale because 1 wrote 2"
     broken_only_by(read_your_writes, ops)
 
 
@@ -153,7 +153,7 @@ def test_who_sees_the_answer_and_then_misses_the_question() -> None:
 
 
 def broken_only_by(
-    guarantee: Callable[[History], Judgement],
+    guarantee: Callable[[History], CheckResult],
     ops: History,
 ) -> None:
     broken = {g.__name__ for g in GUARANTEES if g(ops).holds is False}
@@ -179,8 +179,8 @@ def test_values_that_come_again_and_again_are_judged_in_time() -> None:
     fine = simulated(Register(), few_values, operations=40, processes=3, seed=5)
     assert causal(fine)
     last = max(op.responded or 0 for op in fine)
-    strange = Operation(0, "read", None, 7, "ok", last + 1, last + 2)
-    assert causal([*fine, strange]).clash == "process 0 read 7, which was never written"
+    unexplained = Operation(0, "read", None, 7, "ok", last + 1, last + 2)
+    assert causal([*fine, unexplained]).clash == "process 0 read 7, which was never written"
 
 
 def few_values(draw: Random) -> Invocation:
@@ -189,9 +189,9 @@ def few_values(draw: Random) -> Invocation:
 
 def test_what_takes_too_many_ways_is_not_known() -> None:
     ops = simulated(Register(), few_values, operations=40, processes=3, seed=5)
-    judged = causal(ops, most=3)
-    assert judged.holds is None
-    assert judged.clash == "no answer after 3 attempts to match reads to writes"
+    result = causal(ops, most=3)
+    assert result.holds is None
+    assert result.clash == "no answer after 3 attempts to match reads to writes"
 
 
 # ---- convergence
@@ -206,8 +206,8 @@ def test_replicas_that_agree_in_the_end_have_converged() -> None:
 
 
 def test_replicas_that_differ_for_ever_have_not_converged() -> None:
-    judged = convergent(history("1: [write 1] [read =1]", "2: [write 2] [read =2]"))
-    assert judged.clash == "1 read 1, but 2 read 2, after all writes had ended"
+    result = convergent(history("1: [write 1] [read =1]", "2: [write 2] [read =2]"))
+    assert result.clash == "1 read 1, but 2 read 2, after all writes had ended"
 
 
 @pytest.mark.parametrize(

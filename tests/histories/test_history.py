@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.histories.errors import BadHistory
-from playground.histories.history import UNKNOWN, Operation, Recorder, told, until
+from playground.histories.history import UNKNOWN, Operation, Recorder, format_operation, until
 
 
 def test_a_recorder_puts_calls_and_answers_together() -> None:
@@ -92,4 +92,4 @@ def test_operations_that_touch_are_concurrent() -> None:
     ],
 )
 def test_an_operation_is_told_in_words(operation: Operation, words: str) -> None:
-    assert told(operation) == words
+    assert format_operation(operation) == words

@@ -12,8 +12,15 @@ from hypothesis import given, settings
 
 from playground.histories import linear
 from playground.histories.containers import Counter, FifoQueue
-from playground.histories.history import UNKNOWN, History, Invocation, Operation, told, until
-from playground.histories.linear import Linearity, linearizable
+from playground.histories.history import (
+    UNKNOWN,
+    History,
+    Invocation,
+    Operation,
+    format_operation,
+    until,
+)
+from playground.histories.linear import LinearizabilityResult, linearizable
 from playground.histories.objects import (
     CasRegister,
     KeyValue,
@@ -48,12 +55,12 @@ from tests.histories.histories import (
 
 
 def agrees_with_the_slow_way(ops: History, obj: Sequential[Any]) -> None:
-    judged = linearizable(ops, obj)
-    assert judged.holds == brute_linearizable(ops, obj)
-    if judged.holds:
-        is_witness(judged.order, ops, obj)
+    result = linearizable(ops, obj)
+    assert result.holds == brute_linearizable(ops, obj)
+    if result.holds:
+        is_witness(result.order, ops, obj)
     else:
-        is_shortest(judged, ops, obj)
+        is_shortest(result, ops, obj)
 
 
 def is_witness(order: History, ops: History, obj: Sequential[Any]) -> None:
@@ -63,7 +70,7 @@ def is_witness(order: History, ops: History, obj: Sequential[Any]) -> None:
     assert {op for op in ops if op.outcome == "ok" and op.result is not UNKNOWN} <= set(order)
 
 
-def is_shortest(judged: Linearity, ops: History, obj: Sequential[Any]) -> None:
+def is_shortest(judged: LinearizabilityResult, ops: History, obj: Sequential[Any]) -> None:
     clash = judged.prefix[-1]
     assert clash.responded is not None
     assert not brute_linearizable(until(ops, clash.responded), obj)
@@ -128,7 +135,7 @@ def test_what_a_service_did_is_judged_as_the_slow_way_does_and_so_is_a_change_of
     service: str, fair: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Also if all that is of unknown outcome is first allowed to happen several times."""
-    monkeypatch.setattr(linear, "FAIR", fair)
+    monkeypatch.setattr(linear, "EFFORT_PER_RESPONSE", fair)
     ask, obj = SERVICES[service]
     for seed in range(60):
         lost, hurry = (0.0, 0.3, 0.6)[seed % 3], (0.2, 0.4, 0.6)[seed // 3 % 3]
@@ -151,11 +158,11 @@ def test_a_stale_read_is_not_linearizable() -> None:
         "0: [write 1] [write 2]",
         "1:                      [read =1]",
     )
-    judged = linearizable(ops, Register(0))
-    assert judged.holds is False
-    assert judged.clash == "1 read 1, but the register could only hold 2 then"
-    assert [op.f for op in judged.prefix] == ["write", "write", "read"]
-    assert judged.possible == (2,)
+    result = linearizable(ops, Register(0))
+    assert result.holds is False
+    assert result.clash == "1 read 1, but the register could only hold 2 then"
+    assert [op.f for op in result.prefix] == ["write", "write", "read"]
+    assert result.possible == (2,)
 
 
 def test_first_the_new_value_and_then_the_old_one_is_not_linearizable() -> None:
@@ -164,9 +171,9 @@ def test_first_the_new_value_and_then_the_old_one_is_not_linearizable() -> None:
         "1:     [read =2]",
         "2:                  [read =1]",
     )
-    judged = linearizable(ops, Register(1))
-    assert not judged
-    assert judged.operations[0].process == "2"
+    result = linearizable(ops, Register(1))
+    assert not result
+    assert result.operations[0].process == "2"
 
 
 def test_a_lost_update_is_not_linearizable() -> None:
@@ -225,9 +232,9 @@ def test_a_write_that_failed_is_never_seen() -> None:
 def test_the_news_that_a_write_failed_can_be_the_clash() -> None:
     failed = Operation(0, "write", 1, UNKNOWN, "fail", 0, 3)
     read = Operation(1, "read", None, 1, "ok", 1, 2)
-    judged = linearizable([failed, read], Register(0))
-    assert judged.operations == (failed,)
-    assert "tried to write 1 and failed" in judged.clash
+    result = linearizable([failed, read], Register(0))
+    assert result.operations == (failed,)
+    assert "tried to write 1 and failed" in result.clash
 
 
 def test_a_failed_comparison_says_that_the_register_held_something_else() -> None:
@@ -243,8 +250,8 @@ def test_the_answer_to_a_comparison_that_is_still_open_does_not_shorten_the_pref
         "0: [write 1] [cas 1 2 =false------------]",
         "1:                       [read =2]",
     )
-    judged = linearizable(ops, CasRegister(0))
-    assert judged.operations[0].f == "cas"
+    result = linearizable(ops, CasRegister(0))
+    assert result.operations[0].f == "cas"
 
 
 def test_what_was_enqueued_first_is_dequeued_first() -> None:
@@ -278,10 +285,10 @@ def test_a_transaction_that_sees_half_of_another_is_not_linearizable() -> None:
     for seen, holds in (((0, 0), True), ((1, 1), True), ((1, 0), False)):
         read = Operation(1, "txn", look, seen, "ok", 1, 4)
         assert linearizable([write, read], MultiRegister(zeros)).holds is holds
-    assert told(write) == "process 0 wrote 1 to x, and wrote 1 to y in one step"
-    assert told(read) == "process 1 read 1 from x, and read 0 from y in one step"
+    assert format_operation(write) == "process 0 wrote 1 to x, and wrote 1 to y in one step"
+    assert format_operation(read) == "process 1 read 1 from x, and read 0 from y in one step"
     lost = replace(write, outcome="info", responded=None)
-    assert told(lost) == "process 0 tried to write 1 to x, and write 1 to y in one step"
+    assert format_operation(lost) == "process 0 tried to write 1 to x, and write 1 to y in one step"
 
 
 def test_each_key_is_an_object_of_its_own_and_the_first_clash_of_any_counts() -> None:
@@ -291,10 +298,10 @@ def test_each_key_is_an_object_of_its_own_and_the_first_clash_of_any_counts() ->
             Operation(1, "get", None, "b", "ok", wrong - 1, wrong, key),
         ]
 
-    judged = linearizable([*at("x", 20), *at("y", 10)], KeyValue())
-    assert {op.key for op in judged.prefix} == {"y"}
-    assert linearizable([*at("y", 10), *at("x", 20)], KeyValue()).prefix == judged.prefix
-    assert judged.clash == "process 1 read b from y, which was never written: it could only hold a"
+    result = linearizable([*at("x", 20), *at("y", 10)], KeyValue())
+    assert {op.key for op in result.prefix} == {"y"}
+    assert linearizable([*at("y", 10), *at("x", 20)], KeyValue()).prefix == result.prefix
+    assert result.clash == "process 1 read b from y, which was never written: it could only hold a"
 
 
 def test_an_empty_history_is_linearizable() -> None:
@@ -310,9 +317,9 @@ def test_a_correct_service_is_linearizable_whatever_answers_are_lost(
     seed: int, lost: float
 ) -> None:
     ops = simulated(CasRegister(), cas_calls, operations=170, processes=5, seed=seed, lost=lost)
-    judged = linearizable(ops, CasRegister(), 10)
-    assert judged.holds
-    is_witness_of_a_long_one(judged.order, CasRegister())
+    result = linearizable(ops, CasRegister(), 10)
+    assert result.holds
+    is_witness_of_a_long_one(result.order, CasRegister())
 
 
 def is_witness_of_a_long_one(order: History, obj: Sequential[Any]) -> None:
@@ -356,6 +363,6 @@ def test_what_is_not_known_in_time_is_not_known() -> None:
         Operation(i, "txn", (("write", i % 5, i),), UNKNOWN, "ok", i, 100 + i) for i in range(40)
     ]
     ops.append(Operation(99, "txn", (("read", 0, None),), (99,), "ok", 200, 201))
-    judged = linearizable(ops, MultiRegister(), 0.1)
-    assert judged.holds is None
-    assert judged.clash == "no answer within 0.1 seconds"
+    result = linearizable(ops, MultiRegister(), 0.1)
+    assert result.holds is None
+    assert result.clash == "no answer within 0.1 seconds"

@@ -35,9 +35,9 @@ def test_a_stale_read_of_another_process_is_sequentially_consistent() -> None:
 
 
 def test_a_stale_read_of_ones_own_write_is_not() -> None:
-    judged = sequential(history("0: [write 1] [read =0]"), Register(0))
-    assert not judged
-    assert judged.clash.endswith("explains all results; the offending one: 0 read 0")
+    result = sequential(history("0: [write 1] [read =0]"), Register(0))
+    assert not result
+    assert result.clash.endswith("explains all results; the offending one: 0 read 0")
 
 
 def test_nothing_waits_for_what_may_never_happen() -> None:
@@ -93,17 +93,17 @@ def test_two_readers_may_see_two_writers_in_different_orders_only_if_fifo_is_all
 
 def test_the_writes_of_one_process_are_seen_in_their_order() -> None:
     ops = history("0: [write 1] [write 2]", "1:                      [read =2] [read =1]")
-    judged = fifo(ops, Register(0))
-    assert not judged
-    assert judged.clash == "no order of all writes explains what 1 saw: 1 read 2, and 1 read 1"
+    result = fifo(ops, Register(0))
+    assert not result
+    assert result.clash == "no order of all writes explains what 1 saw: 1 read 2, and 1 read 1"
 
 
 def test_a_split_brain_is_not_one_copy() -> None:
     """ca_split_brain: the last seat is sold on both sides of a partition."""
     ops = history("0: [cas free ann =true]", "1: [cas free bob =true]")
-    judged = one_copy_serializable(ops, CasRegister("free"))
-    assert not judged
-    assert judged.operations
+    result = one_copy_serializable(ops, CasRegister("free"))
+    assert not result
+    assert result.operations
 
 
 def test_one_copy_asks_for_no_order_in_time() -> None:
@@ -186,9 +186,9 @@ def test_an_order_that_was_found_explains_all(calls: list[str], keys: int) -> No
 def test_what_takes_too_long_is_not_known() -> None:
     ops = [Operation(i, "enqueue", i, UNKNOWN, "ok", 0, 1) for i in range(30)]
     ops.append(Operation(99, "dequeue", None, 77, "ok", 2, 3))
-    judged = sequential(ops, FifoQueue(), 0.1)
-    assert judged.holds is None
-    assert judged.clash == "no answer within 0.1 seconds"
+    result = sequential(ops, FifoQueue(), 0.1)
+    assert result.holds is None
+    assert result.clash == "no answer within 0.1 seconds"
     assert sequential(ops, FifoQueue(), most=100).clash == "no answer after 100 configurations"
     assert fifo(ops, FifoQueue(), most=100).holds is None
 
@@ -196,5 +196,5 @@ def test_what_takes_too_long_is_not_known() -> None:
 def test_what_is_refuted_stays_so_if_there_is_no_time_to_say_which_answer_is_to_blame() -> None:
     ops = history("1: [write 1] [read =nil] [write 3]", "2:   [write 2] [write 3]")
     assert [op.result for op in sequential(ops, Register()).operations] == [None]
-    judged = sequential(ops, Register(), most=8)
-    assert judged.holds is False and judged.operations == ()
+    result = sequential(ops, Register(), most=8)
+    assert result.holds is False and result.operations == ()

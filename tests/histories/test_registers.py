@@ -29,9 +29,9 @@ INVERSION = history(
 def test_new_and_then_old_is_regular_but_not_atomic() -> None:
     assert safe(INVERSION, 1)
     assert regular(INVERSION, 1)
-    judged = atomic(INVERSION, 1)
-    assert not judged
-    assert judged.clash == "r2 read 1, but the register could only hold 2 then"
+    result = atomic(INVERSION, 1)
+    assert not result
+    assert result.clash == "r2 read 1, but the register could only hold 2 then"
 
 
 def test_one_reader_alone_can_see_new_and_then_old_too() -> None:
@@ -50,9 +50,9 @@ def test_after_half_a_write_a_regular_register_may_flip_for_ever_and_an_atomic_o
 
 def test_the_old_value_after_a_write_has_ended_is_not_even_safe() -> None:
     ops = history("w: [write 2]", "r:              [read =1]")
-    judged = safe(ops, 1)
-    assert not judged
-    assert judged.clash == "r read 1, but should have read 2: w wrote 2"
+    result = safe(ops, 1)
+    assert not result
+    assert result.clash == "r read 1, but should have read 2: w wrote 2"
     assert not regular(ops, 1)
 
 

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.recordings.edn import DEEPEST, Keyword, Symbol, TaggedValue, read
+from playground.recordings.edn import MAX_DEPTH, Keyword, Symbol, TaggedValue, read
 from playground.recordings.places import Source
 from playground.text.errors import BadInput
 from playground.values import Map
@@ -85,7 +85,7 @@ def test_true_is_not_one_and_a_keyword_is_no_text() -> None:
         (" @a", "1:2", '"@a" is not valid EDN'),
         ("::a", "1:1", '"::a" is not valid EDN'),
         ("\x00", "1:1", r'"\u0000" is not valid EDN'),
-        ("[" * 3000, f"1:{DEEPEST + 1}", "forms are nested more than 200 deep"),
+        ("[" * 3000, f"1:{MAX_DEPTH + 1}", "forms are nested more than 200 deep"),
     ],
 )
 def test_each_error_tells_where_it_is(string: str, place: str, words: str) -> None:
