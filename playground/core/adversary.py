@@ -25,8 +25,8 @@ def as_forged(world: World, envelope: Envelope) -> Envelope:
             [reader] = proof.good
             recipient = f" for {reader}"
         raise NotEnabled(
-            f"refused: {proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, and you do "
-            "not hold its key"
+            f"refused: {proof.by} never {'tagged' if recipient else 'signed'} {body}{recipient}, "
+            "and you do not hold its key"
         )
     sealed = seal(envelope.message, envelope.src, auth)
     passed_on = sealed and sealed <= world.spoken

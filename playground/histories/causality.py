@@ -117,7 +117,8 @@ def convergent(history: History) -> CheckResult:
     for reads in last.values():
         for one, other in combinations(reads.values(), 2):
             if one.result != other.result:
-                clash = f"{format_operation(one)}, but {format_operation(other)}, after all writes had ended"
+                first, second = format_operation(one), format_operation(other)
+                clash = f"{first}, but {second}, after all writes had ended"
                 return CheckResult(False, clash, (one, other))
     if any(len(reads) > 1 for reads in last.values()):
         return CheckResult(True)
@@ -212,7 +213,8 @@ def _causal(order: _CausalOrder) -> CheckResult:
             )
     for read in order.sources:
         if (newer := order.missed(read)) is not None:
-            clash = f"{format_operation(ops[read])}, but later in its causal past {format_operation(ops[newer])}"
+            stale, missed = format_operation(ops[read]), format_operation(ops[newer])
+            clash = f"{stale}, but later in its causal past {missed}"
             return CheckResult(False, clash, (ops[newer], ops[read]))
     return CheckResult(True)
 
@@ -239,7 +241,8 @@ def _session(history: History, initial: Hashable, demand: Requirement) -> CheckR
                 continue
             for write in demand(order, mine[:n], read):
                 if ops[write].key == ops[read].key and order.older(sure[read], write):
-                    clash = f"{format_operation(ops[read])}, which is stale because {format_operation(ops[write])}"
+                    stale, missed = format_operation(ops[read]), format_operation(ops[write])
+                    clash = f"{stale}, which is stale because {missed}"
                     return CheckResult(False, clash, (ops[write], ops[read]))
     return CheckResult(True)
 

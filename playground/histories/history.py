@@ -123,7 +123,8 @@ class Recorder:
         """Record an invocation. Raises BadHistory if the process has a pending operation."""
         if process in self._open:
             raise BadHistory(
-                f"{format_process(process)} calls {f}, but its {self.pending(process).f} is still pending"
+                f"{format_process(process)} calls {f}, "
+                f"but its {self.pending(process).f} is still pending"
             )
         self._open[process] = len(self._operations)
         self._operations.append(

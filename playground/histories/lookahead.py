@@ -25,14 +25,14 @@ NEVER = -1
 class Lookahead:
     """The constraints that the responses of a history impose.
 
-    shown      whether a response can distinguish this state from the unobserved ones
-    hidden     whether this call leads from every state to an unobserved one, and no response
-               depends on it. (While such a call is pending, anything possible from an unobserved
-               state is possible from every other state.)
-    rules_out  (state, call, next state) -> the position of the last invocation whose result this
-               step makes impossible, or NEVER
-    unexplained  the position of the first out-of-thin-air response, which no earlier invocation can
-               have caused, or NEVER
+    shown        whether a response can distinguish this state from the unobserved ones
+    hidden       whether this call leads from every state to an unobserved one, and no response
+                 depends on it. (While such a call is pending, anything possible from an unobserved
+                 state is possible from every other state.)
+    rules_out    (state, call, next state) -> the position of the last invocation whose result this
+                 step makes impossible, or NEVER
+    unexplained  the position of the first out-of-thin-air response, which no earlier invocation
+                 can have caused, or NEVER
     """
 
     shown: Callable[[Any], bool] = lambda state: True

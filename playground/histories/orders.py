@@ -80,7 +80,8 @@ def fifo(
         others = (map(_without_result, line) for other, line in lines.items() if other != process)
         try:
             if find_order([own, *map(tuple, others)], keyed(obj), budget) is None:
-                clash = f"no order of all writes explains what {format_process(process)} saw: {format_operations(own)}"
+                seen = f"what {format_process(process)} saw: {format_operations(own)}"
+                clash = f"no order of all writes explains {seen}"
                 return CheckResult(False, clash, own)
         except (OutOfTime, GaveUp):
             return CheckResult(None, f"no answer {budget.over}")

@@ -17,17 +17,17 @@ RECENT = 4
 """The number of operations listed in the note about a possible linearization."""
 
 
-def over_time(history: History, judge: Checker, excused: Container[int] = ()) -> Timeline:
+def over_time(history: History, check: Checker, excused: Container[int] = ()) -> Timeline:
     """Return a timeline of each client's operations. It marks the first operation that cannot be
     linearized, and the operation that it should have observed.
     """
-    verdict = judge([op for op in history if op.invoked not in excused])
+    verdict = check([op for op in history if op.invoked not in excused])
     if not verdict.prefix:
         return Timeline(_lanes(history, {}), _order(verdict.order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
     note = f"no linearization explains {_with_process(culprit)}"
-    if missed := _missed(culprit, others, judge):
+    if missed := _missed(culprit, others, check):
         marks[missed.invoked] = "warn"
         note = f"{_with_process(culprit)} is stale after {_with_process(missed)}"
     return Timeline(_lanes(history, marks), Cell(note, "bad"))

@@ -22,7 +22,7 @@ from playground.histories import history, orders
 from playground.histories.containers import Counter, FifoQueue
 from playground.histories.errors import BadHistory
 from playground.histories.history import UNKNOWN, History
-from playground.histories.linear import linearizable as judged
+from playground.histories.linear import linearizable as check_linearizable
 from playground.histories.objects import CasRegister, OwnedMutex, Sequential
 from playground.protocol.display import describe, label_as
 from playground.protocol.events import Decision, Event, Input, Output, Pid
@@ -228,7 +228,7 @@ executions = outputs(Executed)
 def linearizable(system: System) -> Verdict:
     """Each operation appears to take effect at one instant between invocation and response."""
     for kind in {client.object for client in system.all(Client)}:
-        result = judged(history_of(system.told(operations), kind), OBJECTS[kind])
+        result = check_linearizable(history_of(system.told(operations), kind), OBJECTS[kind])
         if result.holds is False:
             return Clash(result.clash)
     return True
@@ -276,7 +276,7 @@ def operations_over_time(system: System) -> Timeline:
 
 @lru_cache(maxsize=8)  # redrawn on every key press, and most steps leave the history unchanged
 def _over_time(told: Told, kind: Kind) -> Timeline:
-    return over_time(history_of(told, kind), lambda part: judged(part, OBJECTS[kind]))
+    return over_time(history_of(told, kind), lambda part: check_linearizable(part, OBJECTS[kind]))
 
 
 def history_of(told: Iterable[tuple[Pid, Event]], kind: Kind) -> History:

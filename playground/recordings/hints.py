@@ -66,8 +66,8 @@ def _failed(recording: Recording, result: LinearizabilityResult, seconds: float)
         if wrong := failed.get((op.process, op.invoked)):
             yield (
                 f"Line {recording.lines[wrong.responded or 0]} marks the {wrong.f} of "
-                f"{format_process(wrong.process)} as :fail, but these results are consistent if it took "
-                "effect. Record an unknown outcome, such as a timeout, as :info."
+                f"{format_process(wrong.process)} as :fail, but these results are consistent "
+                "if it took effect. Record an unknown outcome, such as a timeout, as :info."
             )
             return
 

@@ -172,8 +172,8 @@ class _Reading:
             if who in self.since:
                 line = self.source.line(self.since[who].at)
                 raise BadHistory(
-                    f"{format_process(who)} calls {entry.f}, but its {self.since[who].f} of line {line} "
-                    "is still pending"
+                    f"{format_process(who)} calls {entry.f}, but its {self.since[who].f} "
+                    f"of line {line} is still pending"
                 )
             self.since[who] = entry
             value = self.model.argument(entry)
@@ -217,8 +217,8 @@ class _Reading:
     def _mismatch(self, entry: Entry, answered: str, called: str) -> BadHistory:
         line = self.source.line(self.since[entry.process].at)
         return BadHistory(
-            f"{format_process(entry.process)} gets a response to {answered}, but its call in line {line} "
-            f"is {called}"
+            f"{format_process(entry.process)} gets a response to {answered}, "
+            f"but its call in line {line} is {called}"
         )
 
     def _outcome(self, entry: Entry) -> str:

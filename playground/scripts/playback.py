@@ -221,14 +221,14 @@ class Playback:
             *_, (_, again) = history.skim(taken[0], taken[-1])
             if again.state.world == history.state.world:
                 return
-        from playground.search.packed.behaviour import two_faced
+        from playground.search.packed.behaviour import nondeterminism_message
 
         walks = (history.walk(taken[0], taken[-1]) for _ in range(2))
         for (_, one), (_, other) in zip(*walks, strict=True):
             for a, b in zip(one.step.node_steps, other.step.node_steps, strict=False):
                 if (a.after, list(a.effects)) != (b.after, list(b.effects)):
                     place = self.file.place("step", number, "do")
-                    said = two_faced(a.pid, a.before, a.event)
+                    said = nondeterminism_message(a.pid, a.before, a.event)
                     warn_explicit(said, UserWarning, place.file, place.line or 1)
                     return
 

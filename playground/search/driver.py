@@ -16,9 +16,9 @@ from playground.search.engine import run
 from playground.search.errors import PropertyRaised, Raised
 from playground.search.faults import EVERY_POINT, HORIZON, Faults
 from playground.search.limits import assumptions, sets_timers, untried
-from playground.search.liveness.goals import hopeless
+from playground.search.liveness.goals import liveness_violation
 from playground.search.liveness.lost_goals import lost_goal
-from playground.search.result import Bounds, Progress, Result, Violation, together
+from playground.search.result import Bounds, Progress, Result, Violation, merge_results
 from playground.search.walk import walk
 from playground.values import replace as replace_record
 
@@ -134,7 +134,7 @@ class Driver:
         for start, search in list(searches) if self.distribute else searches:
             with _located(start):
                 part = _noted(search(), start)
-            result, busy = together(result, part), busy + part.workers
+            result, busy = merge_results(result, part), busy + part.workers
             if _ends(part) or (part.stopped == "seconds" and not self.distribute):
                 break
         assert result is not None
@@ -175,12 +175,14 @@ class Driver:
             faults = replace(start.faults, timers=None)
             for goal in goals:
                 with _located(start):
-                    part = hopeless(
+                    part = liveness_violation(
                         start.world, goal, faults, self._left(), copies=self.copies,
                         progress=self.progress,
                     )  # fmt: skip
                 missed |= dict.fromkeys(part.never_reached)
-                result = replace(together(result, _noted(part, start)), never_reached=(*missed,))
+                result = replace(
+                    merge_results(result, _noted(part, start)), never_reached=(*missed,)
+                )
                 if _ends(part):
                     return Finding(result, start.prefix)
         assert result is not None
@@ -197,7 +199,7 @@ class Driver:
             if part.violation and not named and (part.violation.outside or start.world.corrupt):
                 continue
             if _ends(part):
-                return Finding(together(result, part), start.prefix)
+                return Finding(merge_results(result, part), start.prefix)
             if named and not part.complete:
                 notes["only short runs checked for a goal that is lost again"] = None
         return Finding(replace(result, untried=tuple(notes)))

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from playground.core import World
 from playground.protocol import Pid, Property
-from playground.search.errors import Asymmetric, SearchError, Unfit, Unlike
+from playground.search.errors import Asymmetric, SearchError, Unlike, Unsupported
 from playground.search.exhaustive.breadth_first import Search
 from playground.search.faults import Faults
 from playground.search.packed.behaviour import Behaviour
@@ -16,7 +16,7 @@ from playground.search.packed.networks import Overflow, Widths
 from playground.search.packed.space import Space
 from playground.search.proof.prover import Prover
 from playground.search.result import Bounds, Progress, Result
-from playground.search.start import narrowed, refuse_nonsense
+from playground.search.start import narrowed, validate_bounds
 from playground.search.symmetry.canonical import Symmetry, members, obstacle
 from playground.search.symmetry.detection import AUTO, Detected, detected
 
@@ -49,7 +49,7 @@ def run(
     """
     properties = tuple(properties)
     start = narrowed(start, properties)
-    refuse_nonsense(start, faults, bounds, copies)
+    validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
     pairs = any(p.kind == "between" for p in properties)
     # An overflow restarts the search.  Spare bits cost an integer little, but an array whole words.
@@ -69,7 +69,7 @@ def run(
             return replace(prover.completed(search.run()), unfit=unfit, symmetry=interchanged)
         except Overflow as overflow:
             widths = widths.wider(str(overflow))
-        except Unfit as misfit:
+        except Unsupported as misfit:
             engine, unfit = Search, str(misfit)
         except Asymmetric as name:
             symmetry, interchanged = "", f"none, as the property {name} distinguishes the nodes"
@@ -97,6 +97,6 @@ def _on_arrays() -> type[Search]:
     try:
         from playground.search.exhaustive.fast import FastSearch
     except ImportError as error:
-        said = "a fast search needs numpy: pip install 'protocol-playground[fast]'"
-        raise SearchError(said) from error
+        message = "a fast search needs numpy: pip install 'protocol-playground[fast]'"
+        raise SearchError(message) from error
     return FastSearch

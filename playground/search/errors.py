@@ -39,7 +39,7 @@ class Asymmetric(Exception):
     """A property distinguishes interchangeable nodes. The message is the property's name."""
 
 
-class Unfit(Exception):
+class Unsupported(Exception):
     """The array engine or the prover does not support this model. The message explains why."""
 
 

@@ -29,7 +29,7 @@ from playground.search.errors import Mismatch, SearchError
 from playground.search.packed.behaviour import Behaviour
 from playground.search.traces.causality import reordered
 
-OFTEN = 20
+DETERMINISM_CHECKS = 20
 """How often a property is evaluated on a counterexample, to detect a nondeterministic check."""
 
 COVERED = 4
@@ -84,17 +84,17 @@ class Violation:
         Raises Mismatch if the trace does not violate the property, and SearchError if the property
         is nondeterministic.
         """
-        found = cls._judged(start, broken, trace, minimal)
+        found = cls._replayed(start, broken, trace, minimal)
         easier = trace if minimal == "circle" else reordered(start, trace)
         if easier != trace:
             with suppress(Mismatch, NotEnabled):
-                same = cls._judged(start, broken, easier, minimal)
+                same = cls._replayed(start, broken, easier, minimal)
                 if set(same.outside) <= set(found.outside):
                     return same
         return found
 
     @classmethod
-    def _judged(
+    def _replayed(
         cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
     ) -> Violation:
         worlds, left = [start], dict[str, None]()
@@ -103,14 +103,14 @@ class Violation:
             left |= {breach.what: None for breach in breaches(worlds[-1], action, done)}
             worlds.append(done.world)
         systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
-        verdicts = [broken(*systems) for _ in range(OFTEN)]
+        verdicts = [broken(*systems) for _ in range(DETERMINISM_CHECKS)]
         if any(verdicts) != all(verdicts):
-            said = "it gave two different verdicts on the same state"
-            raise SearchError(f"the property {broken.name} is not deterministic: {said}")
+            message = "it gave two different verdicts on the same state"
+            raise SearchError(f"the property {broken.name} is not deterministic: {message}")
         verdict = verdicts[0]
         if verdict:
-            said = f"the search found {broken.name} violated, but core.step does not confirm it"
-            raise Mismatch(said)
+            message = f"the search found {broken.name} violated, but core.step does not confirm it"
+            raise Mismatch(message)
         return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
 
     def phrase(self) -> str:
@@ -225,12 +225,12 @@ class Result:
             "long": "an unshortened run",
         }
         head = f"{broken.property.name} is violated: {broken.why()}"
-        steps = "\n".join(f"  {i}. {told(a)}" for i, a in enumerate(broken.trace, 1))
+        steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
         left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
         return f"{head}{left}\n{kind[broken.minimal]} to it:\n{steps}"
 
 
-def together(before: Result | None, result: Result) -> Result:
+def merge_results(before: Result | None, result: Result) -> Result:
     """Merge the results of two searches that differ only in their traitors or their walks."""
     if before is None:
         return result
@@ -264,7 +264,7 @@ def together(before: Result | None, result: Result) -> Result:
     )
 
 
-def told(action: Action) -> str:
+def format_action(action: Action) -> str:
     """Format an action in approximately the command notation, which needs a session to be exact."""
     verb = type(action).__name__.lower()
     match action:

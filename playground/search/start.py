@@ -30,7 +30,7 @@ def narrowed(start: World, properties: tuple[Property, ...]) -> World:
     )
 
 
-def refuse_nonsense(start: World, faults: Faults, bounds: Bounds, copies: bool) -> None:
+def validate_bounds(start: World, faults: Faults, bounds: Bounds, copies: bool) -> None:
     crashes = crash_budgets(faults.crashes)
     for name, bound in (*vars(bounds).items(), *vars(faults).items(), *crashes.items()):
         if isinstance(bound, int | float) and bound < 0:

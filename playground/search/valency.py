@@ -62,17 +62,19 @@ def valency(
 
 
 def _no_other(
-    decisions: list[Observation[Any]], values: tuple[Any, ...], liars: frozenset[Pid]
+    decisions: list[Observation[Any]], values: tuple[Any, ...], traitors: frozenset[Pid]
 ) -> Property:
     return Property(
         name="no other decision",
         kind="always",
-        check=lambda system: _decided(system, decisions, liars).issubset(values),
+        check=lambda system: _decided(system, decisions, traitors).issubset(values),
         sees=tuple(decisions),
     )
 
 
-def _decided(system: System, decisions: list[Observation[Any]], liars: frozenset[Pid]) -> set[Any]:
+def _decided(
+    system: System, decisions: list[Observation[Any]], traitors: frozenset[Pid]
+) -> set[Any]:
     """Return the values that correct nodes have decided: the first field of each Decision."""
     told = (fact for o in decisions for fact in system.seen(o))
-    return {next(iter(decision)) for pid, decision in told if pid not in liars}
+    return {next(iter(decision)) for pid, decision in told if pid not in traitors}

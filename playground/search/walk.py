@@ -10,14 +10,14 @@ from playground.core import Action, World
 from playground.protocol import Property
 from playground.protocol.observations import InFlight
 from playground.search.errors import Stopped
-from playground.search.exhaustive.breadth_first import no_garbage
+from playground.search.exhaustive.breadth_first import without_gc
 from playground.search.faults import Faults
 from playground.search.packed.behaviour import Behaviour
 from playground.search.result import Bound, Bounds, Minimal, Progress, Result, Violation
 from playground.search.sampling.checker import Checker, Violated
 from playground.search.sampling.run import Run, Runner
 from playground.search.sampling.uniform import Uniform
-from playground.search.start import narrowed, refuse_nonsense
+from playground.search.start import narrowed, validate_bounds
 from playground.search.traces.minimise import shrinking
 
 STEPS = 200
@@ -44,10 +44,10 @@ def walk(
     """
     properties = tuple(properties)
     start = narrowed(start, properties)
-    refuse_nonsense(start, faults, bounds, copies)
+    validate_bounds(start, faults, bounds, copies)
     walker = _Walker(start, properties, bounds, progress)
     violation: Violation | None = None
-    with no_garbage():
+    with without_gc():
         try:
             for number in range(first, first + walks):
                 run = Run(walker.runner, walker.checker)

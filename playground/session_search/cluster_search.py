@@ -21,8 +21,8 @@ from playground.search.result import Bounds
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
+    from playground.search.cluster.connection import Cluster
     from playground.search.cluster.distribute import Distributed
-    from playground.search.cluster.reach import Cluster
 
 
 @contextmanager
@@ -33,10 +33,10 @@ def reached(address: str, symmetry: str, fast: bool) -> Iterator[Cluster | None]
     if not address:
         yield None
         return
-    from playground.search.cluster.reach import reach
+    from playground.search.cluster.connection import connect
 
     try:
-        with reach(address, symmetry, fast) as cluster:
+        with connect(address, symmetry, fast) as cluster:
             yield cluster
     except SearchError as error:
         raise BadInput(str(error)) from error

@@ -110,10 +110,10 @@ def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Drive
     if not address:
         yield driver
         return
+    from playground.search.cluster.connection import connect
     from playground.search.cluster.distribute import search as distribute
-    from playground.search.cluster.reach import reach
 
-    with reach(address, driver.symmetry, driver.fast) as cluster:
+    with connect(address, driver.symmetry, driver.fast) as cluster:
         there = partial(distribute, cluster, homes=homes)
         yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
 

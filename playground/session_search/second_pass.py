@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from playground.core.assumptions import tolerated_traitors
 from playground.search.driver import Driver, Finding, Start
-from playground.search.result import together
+from playground.search.result import merge_results
 from playground.session.session import Session
 from playground.session_search.traitors import offers, unlisted
 
@@ -44,8 +44,8 @@ def in_two_passes(session: Session, driver: Driver, ask: Callable[[Driver], Find
         bounds = replace(bounds, states=_states_per_start(starts, bounds.states))
     second, prefix = replace(driver, starts=lambda: starts, bounds=bounds).past_failures(ask)
     if second.violation or second.stopped == "interrupt":
-        return Finding(together(first, second), prefix)
-    both = together(second, first)
+        return Finding(merge_results(first, second), prefix)
+    both = merge_results(second, first)
     gap = f"derived forgeries in only {second.states:,} states (a higher state bound explores more)"
     result = replace(
         first,

@@ -16,7 +16,7 @@ import pytest
 
 from playground.protocol import Instant, System, Verdict, always, between
 from playground.search import Bounds, Faults, Progress, SearchError, search
-from playground.search.cluster.reach import reach
+from playground.search.cluster.connection import connect
 from playground.search.errors import Stopped
 from playground.search.result import Result
 from playground.session_search.find import hunt
@@ -206,5 +206,5 @@ def test_a_local_cluster_listens_on_the_loopback_only():
         return {s.laddr for s in sockets if s.status == psutil.CONN_LISTEN}
 
     before = listening()
-    with reach("local"):
+    with connect("local"):
         assert {address.ip for address in listening() - before} == {"127.0.0.1"}

@@ -10,7 +10,7 @@ from playground.core import World, step
 from playground.core.ranks import canonical
 from playground.protocol import Instant, System, Verdict, eventually
 from playground.search.faults import Faults
-from playground.search.liveness.goals import dead_end, hopeless
+from playground.search.liveness.goals import dead_end, liveness_violation
 from playground.search.liveness.livelock import livelock
 from playground.search.result import Bounds
 from playground.search.valency import valency
@@ -99,7 +99,7 @@ def test_ctrl_c_while_it_looks_for_circles_tells_what_was_seen() -> None:
             raise KeyboardInterrupt
         return success(system)
 
-    result = hopeless(paxos(), interrupted, bounds=Bounds(states=50))
+    result = liveness_violation(paxos(), interrupted, bounds=Bounds(states=50))
     assert (result.outcome, result.stopped) == ("bounded", "interrupt")
     assert result.states >= 50 and result.violation is None
 

@@ -90,7 +90,7 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
 def test_a_proof_that_is_paused_again_and_again_comes_to_the_same(monkeypatch):
     whole = search(paxos, faults=CRASH).check()
     monkeypatch.setattr(prover, "HEAD_START", 0)
-    monkeypatch.setattr(effort, "STRETCH", 100)
+    monkeypatch.setattr(effort, "POLL_WORK", 100)
     paused = search(paxos, faults=CRASH).check()
     assert paused.states > whole.states and paused.proof == whole.proof > 0
 

@@ -4,7 +4,7 @@ Each worker runs a complete search, for a subset of the properties or a range of
 independently of the others. If a worker is lost, another one repeats its search.
 
     distribute  splits a request into searches and merges their results
-    reach       connects to a cluster and collects results
+    connection  connects to a cluster and collects results
     job         serialises a search for a worker
-    share       runs on the worker
+    worker      runs on the worker
 """

@@ -10,14 +10,14 @@ from types import ModuleType
 
 from playground.core import World
 from playground.protocol import Property
+from playground.search.cluster.connection import Cluster, Future
 from playground.search.cluster.job import Job, Load, nothing
-from playground.search.cluster.reach import Cluster, Future
-from playground.search.cluster.share import Findings, Share, carry_out, listen, received
+from playground.search.cluster.worker import Findings, Share, execute, poll, received
 from playground.search.errors import Stopped
 from playground.search.faults import Faults
 from playground.search.packed.behaviour import Behaviour
-from playground.search.result import Bound, Bounds, Progress, Result, Violation, together
-from playground.search.start import narrowed, refuse_nonsense
+from playground.search.result import Bound, Bounds, Progress, Result, Violation, merge_results
+from playground.search.start import narrowed, validate_bounds
 
 GRACE = 2.0
 """The seconds that workers get to report their progress after a search is stopped."""
@@ -49,7 +49,7 @@ def search(
     """
     properties = tuple(properties)
     start = narrowed(start, properties)
-    refuse_nonsense(start, faults, bounds, copies)
+    validate_bounds(start, faults, bounds, copies)
     job = Job(start, properties, faults, exact, copies)
     if walks:
         shares = _blocks(cluster, len(properties), walks, seed)
@@ -96,7 +96,7 @@ class Distributed:
         self._found: dict[str, Findings] = {}
         there = cluster.submit(bytes, sent)
         self._left: dict[str, Future] = {
-            share.name: cluster.submit(carry_out, there, share, bounds) for share in shares
+            share.name: cluster.submit(execute, there, share, bounds) for share in shares
         }
 
     def result(self) -> Result:
@@ -112,7 +112,7 @@ class Distributed:
         except (KeyboardInterrupt, Stopped):
             stopped = "interrupt"
         if stopped:
-            self._hear_out()
+            self._collect_partial()
         return self._put_together(stopped)
 
     @property
@@ -126,12 +126,12 @@ class Distributed:
             del self._left[name]
             self._found[name] = received(self._job, self._cluster.result(future))
             self._heard[name] = _how_far(self._found[name].result)
-            self._leave_out(name)
+            self._cancel_needless(name)
         wanted = {name: self._enough[name] for name in self._left}
-        for heard in self._cluster.everywhere(listen, wanted):
+        for heard in self._cluster.everywhere(poll, wanted):
             self._heard |= heard
 
-    def _leave_out(self, name: str) -> None:
+    def _cancel_needless(self, name: str) -> None:
         """After a violation, cancel walks with higher numbers and limit other searches' depth."""
         broken = self._found[name].broken
         if broken is None:
@@ -144,7 +144,7 @@ class Distributed:
                 self._cluster.cancel([future])
                 del self._left[other]
 
-    def _hear_out(self) -> None:
+    def _collect_partial(self) -> None:
         """Stop all searches, and collect the partial results that arrive in time."""
         self._enough = dict.fromkeys(self._left, 0)
         ends = time.monotonic() + GRACE
@@ -169,7 +169,7 @@ class Distributed:
         for found in self._found.values():
             found.tell(behaviour)
         results = [self._result(share.name) for share in shares]
-        whole = reduce(together, results)
+        whole = reduce(merge_results, results)
         if any(share.walks for share in shares):  # they begin in the same world
             whole = replace(whole, states=whole.transitions + 1)
         else:  # each has properties of its own

@@ -33,7 +33,7 @@ FEW = 16
 MANY = 20_000
 """The number of states from which the search alternates with the prover."""
 
-REMEMBERED = 400_000
+MAX_CACHED = 400_000
 """The number of entries at which the transition cache is cleared."""
 
 
@@ -85,7 +85,7 @@ class Search:
         return None
 
     def run(self) -> Result:
-        with no_garbage():
+        with without_gc():
             try:
                 self.explore()
             except (KeyboardInterrupt, Stopped):
@@ -147,7 +147,7 @@ class Search:
             self.frontier = len(level) - at - len(part) + len(new)
             self.broken = self.check(part, fresh)
             if self.broken is None:
-                self.look_around()
+                self.between_chunks()
             if self.broken is not None or self.stopped is not None:
                 self.level = level[at + len(part) :] + new
                 return len(new)
@@ -167,7 +167,7 @@ class Search:
             raise _TimeIsUp
         return self.symmetry.images(world)
 
-    def look_around(self) -> None:
+    def between_chunks(self) -> None:
         """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
         self._check_bounds()
         for _ in self.symmetry.verify() if self.symmetry else ():
@@ -176,10 +176,10 @@ class Search:
                 return
         if self.prover and self.states >= MANY and self.frontier and not self.stopped:
             self._try_proof(self.prover)
-        if self.space.remembered > REMEMBERED:
+        if self.space.remembered > MAX_CACHED:
             self.space.forget()
-        for node in self.space.behaviour.restless(self.states):
-            self.improvise(node)
+        for node in self.space.behaviour.uncacheable(self.states):
+            self.stop_caching(node)
 
     def _check_bounds(self) -> None:
         bounds, now = self.bounds, time.monotonic() - self.clock
@@ -209,9 +209,9 @@ class Search:
         elif crowded():
             prover.give_up("it needs more memory")
 
-    def improvise(self, node: int) -> None:
+    def stop_caching(self, node: int) -> None:
         """Stop caching the transitions of a node whose states rarely repeat."""
-        (self.symmetry or self.space).improvise(node)
+        (self.symmetry or self.space).stop_caching(node)
 
     def bytes(self) -> int:
         """Estimate the memory that the stored worlds use."""
@@ -245,7 +245,7 @@ class Search:
 
 
 @contextmanager
-def no_garbage() -> Iterator[None]:
+def without_gc() -> Iterator[None]:
     """Disable the cyclic garbage collector, which only costs time when worlds are integers."""
     was_on = gc.isenabled()
     gc.disable()

@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from playground.search.errors import Mismatch, Raised, Unfit
+from playground.search.errors import Mismatch, Raised, Unsupported
 from playground.search.exhaustive.breadth_first import Search
 from playground.search.exhaustive.vectors import (
     Indices,
@@ -31,7 +31,14 @@ from playground.search.exhaustive.vectors import (
     split,
     widened,
 )
-from playground.search.packed.networks import Grown, Move, Overflow, PackedBag, Situations, Table
+from playground.search.packed.networks import (
+    MonotonicBag,
+    Move,
+    Overflow,
+    PackedBag,
+    StepCache,
+    Table,
+)
 from playground.search.packed.space import Space
 from playground.search.properties.checks import Broken, Checks
 from playground.search.traces.trace import move_to, trace_back
@@ -42,12 +49,12 @@ CHUNK = 1 << 15
 WORD = (1 << 64) - 1
 
 
-def refuse_unfit(space: Space) -> None:
-    """Raise Unfit if the model needs a feature that arrays do not support."""
+def require_supported(space: Space) -> None:
+    """Raise Unsupported if the model needs a feature that arrays do not support."""
     if not isinstance(space.network, PackedBag):
-        raise Unfit("FIFO links" if space.fifo else "properties of histories")
+        raise Unsupported("FIFO links" if space.fifo else "properties of histories")
     if space.rounds or space.timed:
-        raise Unfit("rounds" if space.rounds else "clocks")
+        raise Unsupported("rounds" if space.rounds else "clocks")
 
 
 class Level(NamedTuple):
@@ -73,10 +80,10 @@ class FastSearch(Search):
 
     def set_up(self) -> None:
         space = self.space
-        refuse_unfit(space)
+        require_supported(space)
         if self.symmetry is not None:
-            raise Unfit("symmetry reduction")
-        self.grown = isinstance(space.network, Grown)
+            raise Unsupported("symmetry reduction")
+        self.grown = isinstance(space.network, MonotonicBag)
         self._prints = Numbers(16)
         self._levels: list[Level] = []
         self._groups: dict[int, Group] = {}
@@ -136,7 +143,7 @@ class FastSearch(Search):
             self.frontier = size - at - len(part.parents) + sum(len(p.parents) for p in parts)
             self.broken = self._steps.broken(part.rows) or self._worlds(new.rows)
             if self.broken is None:
-                self.look_around()
+                self.between_chunks()
             if self.broken is not None or self.stopped is not None:
                 break
         rows = [widened(p.rows, self.words) for p in parts]
@@ -212,8 +219,8 @@ class FastSearch(Search):
             if self.checks.read == self._read:
                 return None
 
-    def improvise(self, node: int) -> None:
-        raise Unfit("nodes with about as many states as there are worlds")
+    def stop_caching(self, node: int) -> None:
+        raise Unsupported("nodes with about as many states as there are worlds")
 
     def bytes(self) -> int:
         held = sum(level.rows.nbytes + level.parents.nbytes for level in self._levels)
@@ -245,7 +252,7 @@ class FastSearch(Search):
 class Group:
     """The transition table of a group of nodes as arrays, keyed by the bits it depends on."""
 
-    def __init__(self, search: FastSearch, situations: Situations) -> None:
+    def __init__(self, search: FastSearch, situations: StepCache) -> None:
         self.mask = 0
         self.counts, self.starts, self.marks = Rows(1), Rows(1), Rows(1)
         self.deltas, self.sent = Rows(search.words), Rows(search.words)
@@ -320,7 +327,7 @@ class Steps:
         for mask, changes in table:
             lookup = self._lookups.setdefault(id(changes), Lookup())
 
-            def kind(world: int, mask: int = mask, changes: Situations = changes) -> int:
+            def kind(world: int, mask: int = mask, changes: StepCache = changes) -> int:
                 deltas = frozenset(delta for delta, _ in changes[world & mask])
                 return self._kinds.setdefault(deltas, len(self._kinds))
 

@@ -13,7 +13,7 @@ from playground.protocol.roles import stack
 from playground.search.faults import Faults
 from playground.search.liveness.perfect_detector import beliefs, facts
 from playground.search.packed.behaviour import Behaviour
-from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
+from playground.search.packed.networks import Move, StepCache, Steps, Table, Widths
 from playground.search.packed.space import Space
 
 HARMLESS = Deliver | Fire | Ask | Recover | Tick | Elapse
@@ -38,10 +38,10 @@ class GoalSpace(Space):
         self._trusting = any(beliefs(node) for node in self.start.nodes.values())
         self._standings: dict[tuple[int, int], Standing] = {}
         self._truths: dict[tuple[Standing, ...], list[tuple[int, tuple[Ask, ...]]]] = {}
-        self._hearing: dict[tuple[int, tuple[Ask, ...]], Situations] = {}
-        self._oracle = Situations(self._truth, remember=False)
-        self._harmless = [Situations(self._harmless_to(i)) for i in range(len(self.pids))]
-        self._harmless_to_all = Situations(
+        self._hearing: dict[tuple[int, tuple[Ask, ...]], StepCache] = {}
+        self._oracle = StepCache(self._truth, remember=False)
+        self._harmless = [StepCache(self._harmless_to(i)) for i in range(len(self.pids))]
+        self._harmless_to_all = StepCache(
             lambda world: self._compiled(_only_harmless(self.common_moves(world))), remember=False
         )
 
@@ -60,20 +60,20 @@ class GoalSpace(Space):
         return sum(self._standing(i, world)[0] for i in self._counted) > self._most_down
 
     def table(self) -> Table:
-        return super().table() + self._told_to_all()
+        return super().table() + self._oracle_table()
 
     def without_faults(self) -> Table:
         """Return the transition table without crashes, losses, duplicates, forgeries and drift."""
         own = [(self.mask(i), situations) for i, situations in enumerate(self._harmless)]
         everybody = [(-1, self._harmless_to_all)] if self.rounds or self.timed else []
-        return own + everybody + self._told_to_all()
+        return own + everybody + self._oracle_table()
 
     def moves(self, world: int) -> Iterator[Move]:
         yield from super().moves(world)
         for i, asks in self._news(world) if self._trusting else ():
             yield from self._hear(i, asks, world & self.mask(i))
 
-    def _told_to_all(self) -> Table:
+    def _oracle_table(self) -> Table:
         return [(-1, self._oracle)] if self._trusting else []
 
     def _truth(self, world: int) -> Steps:
@@ -83,7 +83,7 @@ class GoalSpace(Space):
             hearing = self._hearing.get((i, asks))
             if hearing is None:
                 work_out = partial(self._compiled_news, i, asks)
-                hearing = self._hearing[i, asks] = Situations(work_out)
+                hearing = self._hearing[i, asks] = StepCache(work_out)
             found += hearing[world & self._own[i]]
         return found
 

@@ -20,13 +20,11 @@ from playground.search.packed.behaviour import Behaviour
 from playground.search.packed.networks import Move, Overflow, Widths
 from playground.search.properties.checks import Broken
 from playground.search.result import Bounds, Progress, Result, Violation
-from playground.search.start import narrowed, refuse_nonsense
+from playground.search.start import narrowed, validate_bounds
 from playground.search.traces.trace import path
 
-CIRCLES = 5.0
-"""The livelock search gets 1/CIRCLES of the time limit, and at most a second once it has found a
-cycle.
-"""
+LIVELOCK_SHARE = 5.0
+"""The divisor of the time limit that gives the livelock search its share."""
 
 FEW = 2_000
 """The number of states in the first, shallow search for a dead end."""
@@ -34,7 +32,7 @@ FEW = 2_000
 BLOCKED = Clash("blocked: it is unreachable from here")
 
 
-def hopeless(
+def liveness_violation(
     start: World,
     goal: Property,
     faults: Faults = Faults(),
@@ -53,15 +51,15 @@ def hopeless(
     )
     if result.violation is not None or result.stopped == "interrupt":
         return result
-    seconds = 1.0 if bounds.seconds is None else min(1.0, bounds.seconds / CIRCLES / LONG)
+    seconds = 1.0 if bounds.seconds is None else min(1.0, bounds.seconds / LIVELOCK_SHARE / LONG)
     asked = next(begun(start, faults))
     try:
-        circle = livelock(asked.world, goal, Bounds(seconds=seconds))
+        cycle = livelock(asked.world, goal, Bounds(seconds=seconds))
     except KeyboardInterrupt:
         return replace(result, outcome="bounded", stopped="interrupt")
-    if circle is not None:
-        circle = replace(circle, trace=(*asked.actions, *circle.trace))
-        return replace(result, outcome="violation", stopped=None, violation=circle)
+    if cycle is not None:
+        cycle = replace(cycle, trace=(*asked.actions, *cycle.trace))
+        return replace(result, outcome="violation", stopped=None, violation=cycle)
     if result.stopped != "states" or few == bounds.states:
         return result
     left = bounds.seconds and max(0.0, bounds.seconds - (time.monotonic() - began))
@@ -87,7 +85,7 @@ def dead_end(
     errors as `run`.
     """
     start = narrowed(start, (goal,))
-    refuse_nonsense(start, faults, bounds, copies)
+    validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
     clock = time.monotonic()
     model = start.rules.model
@@ -144,7 +142,7 @@ class _Search(Search):
         self.first = space.begun(initial[0].world, None)
         self.shifts = Shifts(space)
         self.cycle = 0
-        self.hopeful: set[int] = set()
+        self.viable: set[int] = set()
         self.initial = {space.begun(b.world, b.crashed): b.actions for b in initial}
         self.level = list(self.initial)[:1]  # a crash during an input counts as one step
         self.seen = dict.fromkeys(self.level)
@@ -155,17 +153,17 @@ class _Search(Search):
 
     def explore(self) -> None:
         super().explore()
-        self.cycle = self.shifts.cycle(self.seen, self.hopeful)
-        self.hopeful.update(self.level)  # unexplored worlds may lead to the goal
-        if (doomed := self._first_without_hope()) is not None:
-            self.broken = Broken(self.goal, BLOCKED, doomed)
+        self.cycle = self.shifts.cycle(self.seen, self.viable)
+        self.viable.update(self.level)  # unexplored worlds may lead to the goal
+        if (dead := self._first_dead_end()) is not None:
+            self.broken = Broken(self.goal, BLOCKED, dead)
 
     def _expand(self, level: list[int]) -> int:
         """Expand a level, skipping worlds where a lasting goal holds or too many are down."""
         beyond = {world for world in level if self._is_settled(world)}
-        self.hopeful |= beyond
+        self.viable |= beyond
         if (spans := self.space.spans) is not None:
-            self.hopeful.update(world for world in level if spans.beyond(world))
+            self.viable.update(world for world in level if spans.beyond(world))
         unsettled = [world for world in level if world not in beyond]
         new = super()._expand(self.shifts.new(unsettled, self.depth) if self.merges else unsettled)
         if not self.depth:
@@ -177,28 +175,28 @@ class _Search(Search):
 
     def _is_settled(self, world: int) -> bool:
         if self.checks.holds(self.goal, world):
-            self.hopeful.add(world)
+            self.viable.add(world)
             return self.goal.lasting
         return self.space.too_many_down(world)
 
-    def _first_without_hope(self) -> int | None:
+    def _first_dead_end(self) -> int | None:
         """Propagate reachability backwards to a fixed point, and return the first dead end."""
-        hopeful, space = self.hopeful, self.space
-        hopeless = [world for world in self.seen if world not in hopeful]
+        viable, space = self.viable, self.space
+        unknown = [world for world in self.seen if world not in viable]
         spread = True
         while spread:
             table = space.without_faults()
             spread, left = False, []
-            for world in reversed(hopeless):
+            for world in reversed(unknown):
                 like = self.shifts.same.get(world, world)
                 steps = (s for mask, situations in table for s in situations[like & mask])
-                if like in hopeful or any(space.network.after(like, s) in hopeful for s in steps):
-                    hopeful.add(world)
+                if like in viable or any(space.network.after(like, s) in viable for s in steps):
+                    viable.add(world)
                     spread = True
                 else:
                     left.append(world)
-            hopeless = left[::-1]
-        return hopeless[0] if hopeless else None
+            unknown = left[::-1]
+        return unknown[0] if unknown else None
 
     def path(self, world: int) -> list[Move]:
         """Return the moves to this world, starting with the inputs as one move."""

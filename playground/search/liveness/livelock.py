@@ -28,7 +28,7 @@ LONG = 5
 """The factor by which the time limit is extended until a first cycle is found."""
 
 
-class Circle(NamedTuple):
+class Lasso(NamedTuple):
     """A lasso: a trace whose last `length` steps form a cycle."""
 
     trace: tuple[Action, ...]
@@ -50,7 +50,7 @@ def livelock(
     """
     random = Random(seed)
     began = time.monotonic()
-    best: Circle | None = None
+    best: Lasso | None = None
     for _ in range(walks):
         steps = len(best.trace) - 1 if best else bounds.depth or STEPS
         best = _walk(start, goal, random, steps) or best
@@ -59,18 +59,18 @@ def livelock(
             break
     if best is None:
         return None
-    said = f"livelock: the last {best.length} steps return to the same state"
+    message = f"livelock: the last {best.length} steps return to the same state"
     found = Violation.of(start, goal, best.trace, "circle")
-    return replace(found, verdict=Clash(f"{said}, apart from higher ballot numbers"))
+    return replace(found, verdict=Clash(f"{message}, apart from higher ballot numbers"))
 
 
-def _walk(start: World, goal: Property, random: Random, steps: int) -> Circle | None:
+def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
     worlds, actions = [start], list[Action]()
     been: dict[Any, int] = {canonical(start): 0}
     ages = dict.fromkeys(start.network, 0)
     choices = 0
     for n in range(1, steps + 1):
-        taken = _step_aside(worlds[-1], goal, ages, random)
+        taken = _avoiding_step(worlds[-1], goal, ages, random)
         if taken is None:
             return None
         action, world = taken
@@ -85,12 +85,12 @@ def _walk(start: World, goal: Property, random: Random, steps: int) -> Circle | 
         first = been.setdefault(form, n)
         came_back = first < n and not overtaking(worlds[first], world)
         if came_back and _fair(worlds[first], actions[first:]):
-            return Circle(tuple(actions), n - first)
+            return Lasso(tuple(actions), n - first)
         been[form] = n
     return None
 
 
-def _step_aside(
+def _avoiding_step(
     world: World, goal: Property, ages: dict[Envelope, int], random: Random
 ) -> tuple[Action, World] | None:
     """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
@@ -99,10 +99,10 @@ def _step_aside(
     possible = list(enabled(world))
     random.shuffle(possible)
     age = {a: ages[a.envelope] if isinstance(a, Deliver) else 0 for a in possible}
-    mood = random.random()
-    if mood < 0.6:
+    draw = random.random()
+    if draw < 0.6:
         possible.sort(key=lambda a: (not isinstance(a, Deliver), -age[a]))
-    elif mood < 0.9:
+    elif draw < 0.9:
         possible.sort(key=lambda a: (not isinstance(a, Deliver), age[a]))
     for action in possible:
         after = step(world, action)
@@ -111,14 +111,14 @@ def _step_aside(
     return None
 
 
-def _fair(world: World, circle: Sequence[Action]) -> bool:
+def _fair(world: World, cycle: Sequence[Action]) -> bool:
     """Return whether the cycle handles everything pending at its start. A cycle with a choice is
     unfair, because the choice eventually has another outcome.
     """
-    if any(map(_is_choice, circle)):
+    if any(map(_is_choice, cycle)):
         return False
-    arrived = Counter(a.envelope for a in circle if isinstance(a, Deliver))
-    fired = {(a.pid, a.timer) for a in circle if isinstance(a, Fire)}
+    arrived = Counter(a.envelope for a in cycle if isinstance(a, Deliver))
+    fired = {(a.pid, a.timer) for a in cycle if isinstance(a, Fire)}
     waiting = [e for e in set(world.network) if undeliverable(world, e) is None]
     return world.timers <= fired and all(arrived[e] >= world.network.count(e) for e in waiting)
 

@@ -118,13 +118,13 @@ class Behaviour:
         self._ignored = set[Action]()  # deliveries that had no effect last time
         self.start = start
         self.pids = start.rules.pids
-        roomy = replace(start.rules.model, capacity=None)  # a node cannot see its links
+        unbounded = replace(start.rules.model, capacity=None)  # a node cannot see its links
         # A trace may omit events depending on earlier ones, which a single node cannot know. So
         # record every event here, and let the history filter them.
         heard = tuple(
             Trace(o.kind, o.of) if isinstance(o, Trace) else o for o in start.rules.observed
         )
-        self._rules = replace_record(start.rules, model=roomy, observed=heard)
+        self._rules = replace_record(start.rules, model=unbounded, observed=heard)
         self._ids = [Numbering() for _ in self.pids]
         self.bodies: list[list[Body]] = [ids.values for ids in self._ids]
         self.earlier: list[Behaviour] = []  # of the same search with other traitors, for coverage
@@ -140,7 +140,7 @@ class Behaviour:
         self.traces = [o for o in observed if isinstance(o, Trace)]
         self._unseen = tuple(o.none for o in observed)
         self.no_facts, self.no_traces = self.seen(self._unseen, frozenset())
-        self._forgetful: set[int] = set()
+        self._uncached: set[int] = set()
         self._reactions: list[Reactions] = [{} for _ in self.pids]
         self._asked: list[tuple[int, int, Action, Instant | None]] = []  # the cached transitions
         self._elsewhere: dict[tuple[int, int, Action, Instant | None], None] = {}
@@ -157,10 +157,10 @@ class Behaviour:
     def calls(self) -> int:
         return sum(self._calls)
 
-    def restless(self, states: int) -> frozenset[int]:
+    def uncacheable(self, states: int) -> frozenset[int]:
         """Return the nodes that have about as many states as there are worlds."""
         new = {i for i, calls in enumerate(self._calls) if calls > FRUITLESS and 2 * calls > states}
-        return frozenset(new - self._forgetful)
+        return frozenset(new - self._uncached)
 
     @property
     def bytes(self) -> int:
@@ -174,8 +174,8 @@ class Behaviour:
         try:
             return self._ids[i].number(body)
         except TypeError as error:
-            said = f"{_unhashable(body.role)} can't be compared or hashed: {error}"
-            raise SearchError(said) from error
+            message = f"{_unhashable(body.role)} can't be compared or hashed: {error}"
+            raise SearchError(message) from error
 
     def seen(self, ghosts: tuple[Any, ...], spoken: frozenset[Any]) -> tuple[Facts, Traces]:
         """Split the observations into sets of facts and ordered traces."""
@@ -199,7 +199,7 @@ class Behaviour:
         reaction = self._reactions[i].get(key)
         if reaction is None:
             reaction = self._ask(i, body, action, now)
-            if i not in self._forgetful:
+            if i not in self._uncached:
                 self._reactions[i][key] = reaction
                 self._asked.append((i, *key))
         return reaction
@@ -215,7 +215,7 @@ class Behaviour:
 
     def forget(self, i: int) -> None:
         """Stop caching this node's transitions, and check only a sample for determinism."""
-        self._forgetful.add(i)
+        self._uncached.add(i)
         self._reactions[i].clear()
         self._asked = [question for question in self._asked if question[0] != i]
 
@@ -297,12 +297,12 @@ class Behaviour:
         if self._trusting and now is None and not sent and after == state:
             self._ignored.add(action)
         sampled = self._calls[i] % SAMPLE == 0
-        attentive = sampled or i not in self._forgetful
+        attentive = sampled or i not in self._uncached
         if isinstance(action, CALLS):
             self._calls[i] += 1
             twice = sampled if self._trusting else attentive
             if twice and not self._repeats(i, state, action, now, node_steps):
-                raise SearchError(two_faced(self.pids[i], state.role, _event(action)))
+                raise SearchError(nondeterminism_message(self.pids[i], state.role, _event(action)))
         if attentive:
             self.note(node_steps)
         # The network has already merged equal messages of one step, so look at the effects.
@@ -398,9 +398,9 @@ def _raised(failed: HandlerFailed, role: Role) -> str:
     parts = [part for _, part in stack(role) if type(event) in part.handlers]
     part = parts[0] if parts else role
     name = part.handlers.get(type(event), "recover") if event is not None else "recover"
-    said = f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
+    message = f"{type(cause).__name__}: {cause}" if str(cause) else type(cause).__name__
     on = f", on {event!r}" if event is not None else ""
-    return f"{type(part).__name__}.{name} raised {said}{on} at {failed.pid}"
+    return f"{type(part).__name__}.{name} raised {message}{on} at {failed.pid}"
 
 
 def _event(action: Action) -> Event | None:
@@ -411,7 +411,7 @@ def _event(action: Action) -> Event | None:
     return event
 
 
-def two_faced(pid: Pid, role: Role, event: Event | None) -> str:
+def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
     """Return the error message for a nondeterministic handler."""
     name = role.handlers.get(type(event), "recover") if event is not None else "recover"
     on = f" on {event!r}" if event is not None else ""

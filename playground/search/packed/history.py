@@ -12,8 +12,8 @@ from playground.protocol import Pid
 from playground.protocol.observations import Trace
 from playground.search.packed.networks import (
     Bits,
-    Grown,
     Memo,
+    MonotonicBag,
     Move,
     Overflow,
     PackedBag,
@@ -69,7 +69,7 @@ class Histories:
 class WithHistory:
     """A packed network that also appends each step's events to the history."""
 
-    def __init__(self, network: PackedBag | Grown | PackedFifo, history: Histories) -> None:
+    def __init__(self, network: PackedBag | MonotonicBag | PackedFifo, history: Histories) -> None:
         self.history = history
         self.below = network
 

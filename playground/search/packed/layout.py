@@ -18,7 +18,7 @@ from playground.search.packed.fields import Facts, Field, Ghost
 from playground.search.packed.history import Histories, WithHistory
 from playground.search.packed.networks import (
     Bits,
-    Grown,
+    MonotonicBag,
     Once,
     Overflow,
     PackedBag,
@@ -76,7 +76,7 @@ class Layout:
         self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
         self.now = Field(bits, widths.time if self.timed else 0)
         self._moments: list[Instant] = []
-        self._hours: dict[Instant, int] = {}
+        self._time_indices: dict[Instant, int] = {}
         self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
         self.traffic = -1 << bits.used  # the bits of all messages, including future ones
         self.network = self._network(bits, widths)
@@ -98,7 +98,7 @@ class Layout:
         for _, _, bit in self.extras:
             packed |= bit.mask
         if world.time is not None:
-            packed |= self.hour(world.time.now) << self.now.at
+            packed |= self.time_index(world.time.now) << self.now.at
         return self.network.put(packed, world.network)
 
     def unpack(self, packed: int) -> World:
@@ -136,11 +136,11 @@ class Layout:
         """Return a world's real time, or None in an untimed model."""
         return self._moments[self.now.of(packed)] if self.timed else None
 
-    def hour(self, now: Instant) -> int:
+    def time_index(self, now: Instant) -> int:
         """Intern a real time, and return its index."""
-        found = self._hours.get(now)
+        found = self._time_indices.get(now)
         if found is None:
-            found = self._hours[now] = len(self._moments)
+            found = self._time_indices[now] = len(self._moments)
             self._moments.append(now)
             if found >= self.now.limit:
                 raise Overflow("time")
@@ -160,7 +160,7 @@ class Layout:
         """Return a world's history: the events of each observed trace."""
         return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
 
-    def with_told(self, packed: int, news: Traces) -> int:
+    def with_events(self, packed: int, news: Traces) -> int:
         """Return the world with these events appended to its history."""
         if not news:
             return packed
@@ -200,12 +200,14 @@ class Layout:
         seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
         return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
 
-    def _network(self, bits: Bits, widths: Widths) -> PackedBag | Grown | PackedFifo | WithHistory:
-        network: PackedBag | Grown | PackedFifo
+    def _network(
+        self, bits: Bits, widths: Widths
+    ) -> PackedBag | MonotonicBag | PackedFifo | WithHistory:
+        network: PackedBag | MonotonicBag | PackedFifo
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)
         elif self.copies:
-            network = Grown(self.pids, bits, self.start.rules.memory)
+            network = MonotonicBag(self.pids, bits, self.start.rules.memory)
         elif self.merges:
             network = Once(self.pids, bits, self.start.rules.memory)
         else:

@@ -61,7 +61,7 @@ class Move(NamedTuple):
     told: Traces = ()
 
 
-class Situations(dict[int, Steps]):
+class StepCache(dict[int, Steps]):
     """A cache of the steps for each value of the bits under `mask`."""
 
     def __init__(self, consequences: Callable[[int], Steps], remember: bool = True) -> None:
@@ -89,7 +89,7 @@ class Memo(dict[int, int]):
 
 WORD = 64
 
-Table = list[tuple[int, Situations]]
+Table = list[tuple[int, StepCache]]
 Seen = dict[int, int | None]
 
 
@@ -216,7 +216,7 @@ class PackedBag:
         return slot
 
 
-class Grown(PackedBag):
+class MonotonicBag(PackedBag):
     """A monotonic network: a message that was sent can arrive any number of times."""
 
     def __init__(self, pids: Sequence[Pid], bits: Bits, memory: frozenset[Pid]) -> None:
@@ -259,7 +259,7 @@ class Grown(PackedBag):
         return total
 
 
-class Once(Grown):
+class Once(MonotonicBag):
     """A duplicating network in which equal messages in flight count as one. Duplicates can be
     delivered until the message itself is delivered, which removes it.
     """

@@ -31,7 +31,7 @@ from playground.search.packed.behaviour import Behaviour, Body, Reaction
 from playground.search.packed.crash_points import interrupted
 from playground.search.packed.forgeries import forged, forgery
 from playground.search.packed.layout import Layout
-from playground.search.packed.networks import Move, Situations, Steps, Table, Widths
+from playground.search.packed.networks import Move, StepCache, Steps, Table, Widths
 from playground.search.packed.rounds import round_moves
 from playground.search.packed.time_steps import TimeSteps
 from playground.values import replace
@@ -84,23 +84,25 @@ class Space(Layout):
         self._crash = [self.budgets.get(budget.get(pid, "")) for pid in self.pids]
         everywhere = sum(f.mask for f in self.budgets.values())
         self.forgeries = [forgery(self.start, e) for e in faults.forgeable if faults.forgeries != 0]
-        self._lies = [[f for f in self.forgeries if f.made.dst == pid] for pid in self.pids]
+        self._forgeries_to = [[f for f in self.forgeries if f.made.dst == pid] for pid in self.pids]
         behaviour.collisions.check((*faults.extra, *(f.made.message for f in self.forgeries)))
         # Moves are cached by these bits and the inbox, so they must depend on no others.
         self._own = [
             self.bodies[i].mask
             | self.ghosts[i].mask
-            | (self.all_ghosts if any(f.needs for f in self._lies[i]) else 0)  # for signatures
+            | (
+                self.all_ghosts if any(f.needs for f in self._forgeries_to[i]) else 0
+            )  # for signatures
             | everywhere
             | self.now.mask
             | sum(f.mask for _, owner, f in self.extras if owner == i)
             for i in range(len(self.pids))
         ]
-        self._improvising: set[int] = set()
-        self.situations = [Situations(self._consequences(i)) for i in range(len(self.pids))]
+        self._uncached: set[int] = set()
+        self.situations = [StepCache(self._consequences(i)) for i in range(len(self.pids))]
         self._groups = self._one_by_one()
         clocks = self.timed and not self.start.rules.model.delay
-        self._everywhere = Situations(self._common, remember=clocks)
+        self._everywhere = StepCache(self._common, remember=clocks)
         bodies = sum(
             body.mask for body in self.bodies
         )  # with the time, these fix the next deadline
@@ -122,14 +124,14 @@ class Space(Layout):
         """Merge the two smallest caches into one faster lookup, once there are enough states that
         each combination recurs often.
         """
-        tame = [group for group in self._groups if self._improvising.isdisjoint(group[0])]
-        if len(tame) < 2:
+        cached = [group for group in self._groups if self._uncached.isdisjoint(group[0])]
+        if len(cached) < 2:
             return
-        (a, few), (b, more), *rest = sorted(tame, key=lambda group: len(group[1]))
-        rest += [group for group in self._groups if group not in tame]
+        (a, few), (b, more), *rest = sorted(cached, key=lambda group: len(group[1]))
+        rest += [group for group in self._groups if group not in cached]
         if len(few) * len(more) <= min(states // 8, TOGETHER):
             members = tuple(sorted((*a, *b)))
-            together = Situations(self._together(members))
+            together = StepCache(self._together(members))
             self._groups = sorted([*rest, (members, together)], key=lambda group: group[0])
 
     def mask(self, i: int) -> int:
@@ -144,11 +146,11 @@ class Space(Layout):
         self._parts.clear()
         self._groups = self._one_by_one()
 
-    def improvise(self, i: int) -> None:
+    def stop_caching(self, i: int) -> None:
         """Stop caching the steps of a node that has about as many states as there are worlds."""
         self.behaviour.forget(i)
-        self._improvising.add(i)
-        self.situations[i] = Situations(self._consequences(i), remember=False)
+        self._uncached.add(i)
+        self.situations[i] = StepCache(self._consequences(i), remember=False)
         self._groups = self._one_by_one()
 
     @property
@@ -170,7 +172,7 @@ class Space(Layout):
         return self.network.after(world, self.network.compile(move))
 
     def _consequences(self, i: int) -> Callable[[int], Steps]:
-        if self.fifo or self.capacity or i in self._improvising:
+        if self.fifo or self.capacity or i in self._uncached:
             return lambda bits: self._compiled(self.local_moves(i, bits))
         return partial(self._assembled, i)
 
@@ -196,7 +198,7 @@ class Space(Layout):
             steps += self._compiled(self._lost_and_copied(i, bits, arriving))
         return steps + last
 
-    def _one_by_one(self) -> list[tuple[tuple[int, ...], Situations]]:
+    def _one_by_one(self) -> list[tuple[tuple[int, ...], StepCache]]:
         return [((i,), situations) for i, situations in enumerate(self.situations)]
 
     def _together(self, members: tuple[int, ...]) -> Callable[[int], Steps]:
@@ -218,9 +220,9 @@ class Space(Layout):
         if self.capacity is None:
             return moves
         there = [e for e in self.network.contents(bits) if e.src == self.pids[i]]
-        return (m for m in moves if self._has_room(self.pids[i], there, m))
+        return (m for m in moves if self._fits_capacity(self.pids[i], there, m))
 
-    def _has_room(self, pid: Pid, there: list[Envelope], move: Move) -> bool:
+    def _fits_capacity(self, pid: Pid, there: list[Envelope], move: Move) -> bool:
         """Return whether the messages of a move fit on the node's links."""
         sent = [e for e in move.sent if e.src == pid]
         return not first_overfull(there, sent, self.capacity or 0)
@@ -246,7 +248,7 @@ class Space(Layout):
     def _timeouts(self, i: int, bits: int) -> Iterator[Move]:
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
         if self._left(bits, "timers") and not body.options:
-            for timer in self._ringing(body, bits):
+            for timer in self._due_timers(body, bits):
                 yield from self._event(i, bits, number, Fire(pid, timer), self._cost("timers"))
 
     def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
@@ -256,7 +258,7 @@ class Space(Layout):
         yield from self._extra(i, bits, number, body)
         yield from self._drifting(i, bits, number, body)
 
-    def _ringing(self, body: Body, bits: int) -> list[Timer]:
+    def _due_timers(self, body: Body, bits: int) -> list[Timer]:
         """Return the timers that may fire; in a timed model, only those that are due."""
         now = self.time(bits)
         if now is None:
@@ -360,11 +362,11 @@ class Space(Layout):
         return Move((action,), delta, reaction.sent, reaction.told)
 
     def _forgeries(self, i: int, bits: int) -> Iterator[Move]:
-        if not (self._lies[i] and self._left(bits, "forgeries")):
+        if not (self._forgeries_to[i] and self._left(bits, "forgeries")):
             return
         spoken = self._spoken(bits)
         travel = self.patient and self.faults.forgeries is not None  # else they would pile up
-        for wanted, made, needs in self._lies[i]:
+        for wanted, made, needs in self._forgeries_to[i]:
             if needs <= spoken:
                 self.behaviour.forged.add(type(made.message))
                 if travel:
@@ -394,7 +396,7 @@ class Space(Layout):
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
     ) -> Iterator[Move]:
         """Yield the moves that deliver a message. Only `cost` removes it from the network."""
-        if self._hears(i, bits, e):
+        if self._can_receive(i, bits, e):
             yield from self._event(i, bits, self.bodies[i].of(bits), Deliver(e), cost, *before)
 
     def forged_arrival(self, i: int, bits: int, e: Envelope, *before: Action) -> Iterator[Move]:
@@ -438,7 +440,7 @@ class Space(Layout):
         """Return one node's complete part in the end of a round."""
         return self._local(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
-    def _hears(self, i: int, bits: int, e: Envelope) -> bool:
+    def _can_receive(self, i: int, bits: int, e: Envelope) -> bool:
         body = self.behaviour.bodies[i][self.bodies[i].of(bits)]
         return not (body.down or body.options or (e.src, e.dst) in self.start.cuts)
 

@@ -97,5 +97,5 @@ class TimeSteps:
             for e in list(layout.network.contents(world)):
                 if e.dst in down and e.at is not None and e.at < old:
                     rest += layout.network.take(e, rest)
-        later = layout.hour(now + by) - layout.now.of(world) << layout.now.at
+        later = layout.time_index(now + by) - layout.now.of(world) << layout.now.at
         return Move((Elapse(by),), later + rest - world)

@@ -48,7 +48,7 @@ class Asynchronous(Regions):
             region = self._closed(sent, self._known[key])
             free = self._free(region) & ~sent
             if not free:
-                self.judge(shared, region)
+                self.check_region(shared, region)
             heappop(self._queue)  # only now, as there may have been a Pause
             self._waiting.remove(key)
             if not all(closure.states for closure in region):
@@ -79,7 +79,7 @@ class Asynchronous(Regions):
             for more, told, states in closure.exits:
                 after = sets.copy()
                 after[i] = states
-                self._add((sent | more, self.space.with_told(shared, told), past), after)
+                self._add((sent | more, self.space.with_events(shared, told), past), after)
         if self.space.timed:
             self._wait(key, sets)
 
@@ -147,7 +147,7 @@ class Asynchronous(Regions):
         whens = [when for when in map(self._due, self.nodes, sets) if when is not None]
         if whens and (until is None or min(whens) <= until):
             sent, shared, _ = key
-            later = space.hour(min(whens)) - space.now.of(shared) << space.now.at
+            later = space.time_index(min(whens)) - space.now.of(shared) << space.now.at
             past = self._pasts.setdefault(key, len(self._pasts) + 1)
             each = zip(self.nodes, sets, strict=True)
             aged = [node.interned(state + later for state in states) for node, states in each]

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from playground.core import Action, Crash, Envelope
 from playground.protocol import Signed
-from playground.search.errors import Unfit
+from playground.search.errors import Unsupported
 from playground.search.packed.networks import Move, Traces
 from playground.search.packed.space import Space
 from playground.search.proof.effort import CALL, STATE, Effort
@@ -84,7 +84,7 @@ class Automaton:
         return found
 
     def edges(self, state: int, inbox: int) -> list[Edge]:
-        """Return a state's edges, at least for the messages in `inbox`. Raises Pause or Unfit."""
+        """Return a state's edges, at least those for `inbox`. Raises Pause or Unsupported."""
         tried = self._tried.get(state)
         if tried is None or inbox & ~tried:
             self._learn(state, inbox)
@@ -120,11 +120,11 @@ class Automaton:
         self._effort.spend(CALL * (space.behaviour.calls - calls) + STATE * lookups)
 
     def _arrival(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
-        arrive = self._space.forged_arrival if bit & self._messages.lies else self._space.arrival
+        arrive = self._space.forged_arrival if bit & self._messages.forged else self._space.arrival
         return arrive(self.i, state, envelope)
 
     def _require_end(self, state: int, bit: int, envelope: Envelope) -> None:
-        """Raise Unfit if duplicates of this message would keep the proof from terminating."""
+        """Raise Unsupported if duplicates of this message would keep the proof from terminating."""
         body = self._space.bodies[self.i]
         seen = {body.of(state)}
         while len(seen) <= COPIES:
@@ -132,7 +132,9 @@ class Automaton:
             if move is None or body.of(state := state + move.delta) in seen:
                 return
             seen.add(body.of(state))
-        raise Unfit(f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again")
+        raise Unsupported(
+            f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again"
+        )
 
     def _as_edges(self, state: int, needs: int, moves: Iterable[Move]) -> Iterator[Edge]:
         """Convert moves to edges. A step interrupted by a crash counts as having sent everything if

@@ -9,7 +9,7 @@ CALL = 200
 REGION = 50
 STATE = 4
 
-STRETCH = 50_000
+POLL_WORK = 50_000
 """The work between two checks of the bounds."""
 
 
@@ -30,6 +30,6 @@ class Effort:
         """Count work, and raise Pause if the turn is over."""
         self.done += work
         if self.done >= self._next_look:
-            self._next_look = self.done + STRETCH
+            self._next_look = self.done + POLL_WORK
             if self.must_stop() or self.done >= self.allowed:
                 raise Pause

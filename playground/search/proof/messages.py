@@ -13,15 +13,15 @@ from playground.values import replace
 class Messages:
     """Assigns a bit to each message. A forgery has its own bit, because it costs budget.
 
-    to    the bits of the messages to each node
-    near  the bits of the messages to and from each node
-    lies  the bits of forgeries
+    to      the bits of the messages to each node
+    near    the bits of the messages to and from each node
+    forged  the bits of forgeries
     """
 
     def __init__(self, start: World, forgeries: Iterable[Forgery]) -> None:
         self.to = dict.fromkeys(start.rules.pids, 0)
         self.near = dict(self.to)
-        self.lies = 0
+        self.forged = 0
         self._cuts = start.cuts
         self._deaf = {pid for pid, n in start.nodes.items() if not (n.handlers or n.layers)}
         self._envelopes = list[Envelope]()
@@ -60,7 +60,7 @@ class Messages:
             self.to[e.dst] |= bit
             self.near[e.dst] |= bit
             if forged:
-                self.lies |= bit
+                self.forged |= bit
             else:
                 self.near[e.src] |= bit
         return bit

@@ -8,7 +8,7 @@ from dataclasses import replace
 from playground.core import Ask
 from playground.core.crash_bounds import total
 from playground.protocol import Property
-from playground.search.errors import SearchError, Unfit
+from playground.search.errors import SearchError, Unsupported
 from playground.search.packed.behaviour import Behaviour
 from playground.search.packed.networks import Widths
 from playground.search.packed.space import Space
@@ -70,7 +70,7 @@ class Prover:
             self.proved = True
         except Pause:
             pass
-        except Unfit as unfit:
+        except Unsupported as unfit:
             self.give_up(str(unfit))
         except SearchError as error:
             self.give_up(f"{error}, though perhaps only beyond these bounds")
@@ -85,7 +85,7 @@ class Prover:
         regions = self._regions
         if regions is None or not self.proved:
             return replace(result, no_proof=self.obstacle)
-        missed = {judge.property.name for judge in regions.judges}
+        missed = {checker.property.name for checker in regions.checkers}
         return replace(
             result,
             outcome="complete",
@@ -112,7 +112,7 @@ class Prover:
 
 
 def _require_fit(space: Space) -> None:
-    """Raise Unfit if it matters when, or how often, a message arrives."""
+    """Raise Unsupported if it matters when, or how often, a message arrives."""
     faults, start = space.faults, space.start
     failures = total(faults.crashes) or faults.drops or start.down or start.crash_points
     ordered = not all(isinstance(action, Ask) for action in faults.extra)
@@ -126,4 +126,4 @@ def _require_fit(space: Space) -> None:
     }
     for what, there in obstacles.items():
         if there:
-            raise Unfit(f"proofs do not cover {what}")
+            raise Unsupported(f"proofs do not cover {what}")

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Sequence
 from typing import NoReturn
 
 from playground.protocol import Property
-from playground.search.errors import Unfit
+from playground.search.errors import Unsupported
 from playground.search.packed.forgeries import Forgery
 from playground.search.packed.space import Space
 from playground.search.proof.automaton import Automaton, Closure
 from playground.search.proof.budgets import Budgets
+from playground.search.proof.checker import RegionChecker
 from playground.search.proof.effort import REGION, Effort
-from playground.search.proof.judge import RegionJudge
 from playground.search.proof.messages import Messages
 
 # Approximate sizes in bytes.
@@ -25,7 +25,7 @@ OF_VERDICT = 200
 class Regions(ABC):
     """A search of all reachable regions.
 
-    judges  the checkers of all safety properties, and of the goals that no region has reached yet
+    checkers  those of all safety properties, and of the goals that no region has reached yet
     """
 
     def __init__(
@@ -41,7 +41,9 @@ class Regions(ABC):
         self.messages = Messages(space.start, forgeries)
         self.budgets = Budgets(space)
         self.nodes = [Automaton(space, i, self.messages, effort) for i in range(len(space.pids))]
-        self.judges = [RegionJudge(p, space, self.nodes, self.budgets, effort) for p in properties]
+        self.checkers = [
+            RegionChecker(p, space, self.nodes, self.budgets, effort) for p in properties
+        ]
         self.begin()
 
     @abstractmethod
@@ -50,22 +52,22 @@ class Regions(ABC):
 
     @abstractmethod
     def explore(self) -> None:
-        """Check all regions. Raises Unfit if there is no proof, or Pause, after which it can be
-        called again.
+        """Check all regions. Raises Unsupported if there is no proof, or Pause, after which it
+        can be called again.
         """
 
     @property
     def bytes(self) -> int:
         states = OF_STATE * sum(node.held for node in self.nodes)
-        verdicts = OF_VERDICT * sum(judge.held for judge in self.judges)
+        verdicts = OF_VERDICT * sum(checker.held for checker in self.checkers)
         return OF_REGION * self.count + states + verdicts + self.space.behaviour.bytes
 
-    def judge(self, shared: int, region: Sequence[Closure]) -> None:
+    def check_region(self, shared: int, region: Sequence[Closure]) -> None:
         self.effort.spend(REGION)
-        for judge in [judge for judge in self.judges if judge.finds(shared, region)]:
-            if judge.property.kind != "eventually":
-                self.give_up(judge.property)
-            self.judges.remove(judge)
+        for checker in [checker for checker in self.checkers if checker.finds(shared, region)]:
+            if checker.property.kind != "eventually":
+                self.give_up(checker.property)
+            self.checkers.remove(checker)
 
     def give_up(self, broken: Property) -> NoReturn:
-        raise Unfit(f"{broken.name} may be violated, though perhaps only beyond these bounds")
+        raise Unsupported(f"{broken.name} may be violated, though perhaps only beyond these bounds")

@@ -7,12 +7,12 @@ from collections.abc import Iterable, Sequence
 from functools import cache
 from itertools import product
 
-from playground.search.errors import Unfit
+from playground.search.errors import Unsupported
 from playground.search.packed.networks import Traces
 from playground.search.proof.automaton import Automaton, Closure, Exit, States
 from playground.search.proof.budgets import Spent
+from playground.search.proof.checker import Steps
 from playground.search.proof.effort import CALL, STATE
-from playground.search.proof.judge import Steps
 from playground.search.proof.regions import Regions
 
 Round = tuple[int, int, tuple[States, ...]]
@@ -36,10 +36,10 @@ class Rounds(Regions):
         while self._queue:
             sent, history, sets = self._queue[0]
             region = self._closed(sent, sets)
-            self.judge(history, region)
-            for judge in self.judges:
-                if judge.finds_in_tick(history, [self._ticks[closure] for closure in region]):
-                    self.give_up(judge.property)
+            self.check_region(history, region)
+            for checker in self.checkers:
+                if checker.finds_in_tick(history, [self._ticks[closure] for closure in region]):
+                    self.give_up(checker.property)
             for exits in product(*(closure.exits for closure in region)):
                 self._add(self._next(history, exits))
                 self.effort.spend(STATE)
@@ -56,7 +56,7 @@ class Rounds(Regions):
     def _next(self, history: int, exits: Sequence[Exit]) -> Round:
         sent = 0
         for each in exits:
-            sent, history = sent | each.sent, self.space.with_told(history, each.told)
+            sent, history = sent | each.sent, self.space.with_events(history, each.told)
         return sent, history, tuple(each.states for each in exits)
 
     def _add(self, begun: Round) -> None:
@@ -70,7 +70,7 @@ class Rounds(Regions):
         seen = self._listen(node, first, inbox, share)
         states = node.interned(state for state, _ in seen)
         if not node.signatures(states) <= node.signatures(first):
-            raise Unfit("nodes sign in the middle of a round")
+            raise Unsupported("nodes sign in the middle of a round")
         exits, ticks = self._tick(node, sorted(state for state, missing in seen if not missing))
         closure = Closure(states, inbox, exits, node.signatures(states))
         self._ticks[closure] = ticks
@@ -81,7 +81,7 @@ class Rounds(Regions):
     ) -> set[tuple[int, int]]:
         """Return each state of a node in the round, with the messages still undelivered."""
         within, left = self.budgets.within, self.budgets.mask
-        due = inbox & ~self.messages.lies
+        due = inbox & ~self.messages.forged
         todo = [(state, due) for state in sorted(first) if within(state & left, share)]
         seen = set(todo)
         for state, missing in todo:
@@ -90,7 +90,7 @@ class Rounds(Regions):
                 if needs & ~inbox or not within(after & left, share):
                     continue
                 if sent or told:
-                    raise Unfit("nodes send or output in the middle of a round")
+                    raise Unsupported("nodes send or output in the middle of a round")
                 if (then := (after, missing & ~needs)) not in seen:
                     seen.add(then)
                     todo.append(then)

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from playground.protocol import Property, Verdict
 from playground.protocol.observations import F, InFlight, Observation, Trace
 from playground.search.errors import Asymmetric
-from playground.search.packed.networks import Move, Situations, Steps, Table
+from playground.search.packed.networks import Move, StepCache, Steps, Table
 from playground.search.packed.space import Space
 from playground.search.properties.read_sets import Verdicts
 
@@ -58,7 +58,7 @@ class Checks:
         self._between = _Group(p for p in properties if p.kind == "between")
         self._verdicts = {id(p): Verdicts(p, space) for p in properties}  # names need not be unique
         self._done_steps: set[tuple[int, int]] = set()
-        self._changes = [Situations(self._changes_of(i)) for i in range(len(space.pids))]
+        self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
         for p in self._between.members:
             self._pair(p, space.first, space.first)
 
@@ -163,7 +163,7 @@ class Checks:
             if read & (space.bodies[i].mask | space.ghosts[i].mask):
                 table.append((space.mask(i), changes))
         if space.rounds or read & space.now.mask:
-            relevant = Situations(lambda w: self._relevant(w, space.common_moves(w)), False)
+            relevant = StepCache(lambda w: self._relevant(w, space.common_moves(w)), False)
             table.append((-1, relevant))
         return read, table
 

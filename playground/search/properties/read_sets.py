@@ -44,7 +44,7 @@ class ReadSet:
                 found.append((kind, *seen))
         return tuple(found)
 
-    def judged(self, p: Property, space: Space, *worlds: int) -> tuple[Verdict, int]:
+    def evaluate(self, p: Property, space: Space, *worlds: int) -> tuple[Verdict, int]:
         """Evaluate a property on these worlds, and return its verdict and the bits that it read."""
         views = [View(space, world, p.sees) for world in worlds]
         with watching() as fields:
@@ -77,7 +77,7 @@ class Verdicts:
         verdict = self._known.get(key)
         if verdict is None:
             fields = self._reads.fields
-            verdict, read = self._reads.judged(self._property, self._space, *worlds)
+            verdict, read = self._reads.evaluate(self._property, self._space, *worlds)
             if read & ~self.read or self._reads.fields != fields:
                 self.read |= read
                 self.version += 1

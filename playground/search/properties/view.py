@@ -145,5 +145,5 @@ def asked(p: Property, *views: View) -> Verdict:
     try:
         return p(*views)
     except Exception as error:  # the check is protocol code
-        said = f"{type(error).__name__}: {error}"
-        raise PropertyRaised(f"the property {p.name} raised {said}") from error
+        message = f"{type(error).__name__}: {error}"
+        raise PropertyRaised(f"the property {p.name} raised {message}") from error

@@ -191,9 +191,9 @@ class Adversary:
             return
         prepared = self.limits.plan.forgeries(run.corrupt)
         improvise = not prepared or random.random() < self.rates.improvise
-        lie = improvised(run, side, random) if improvise else random.choice(prepared)
-        if lie and lie.dst in side:
-            self._forge(lie)
+        forgery = improvised(run, side, random) if improvise else random.choice(prepared)
+        if forgery and forgery.dst in side:
+            self._forge(forgery)
 
     def _second(self, sent: Sequence[Envelope]) -> None:
         """Let the traitors send a node its own messages: they vote for whatever it votes for."""
@@ -201,13 +201,13 @@ class Adversary:
             for traitor in sorted(self.run.corrupt):
                 self._forge(Envelope(traitor, pid, message, path=path))
 
-    def _forge(self, lie: Envelope) -> None:
+    def _forge(self, forgery: Envelope) -> None:
         """Forge and deliver a message, unless its receiver would ignore it."""
-        run, forge = self.run, Forge(lie)
-        deaf = lie.dst in run.down | run.corrupt or run.agenda(lie.dst).options
+        run, forge = self.run, Forge(forgery)
+        deaf = forgery.dst in run.down | run.corrupt or run.agenda(forgery.dst).options
         if deaf or self._nesting > PROBES or not self.limits.allows(run, forge):
             return
-        if run.has_effect(Deliver(run.runner.forgery(lie, run.corrupt).made), forge):
+        if run.has_effect(Deliver(run.runner.forgery(forgery, run.corrupt).made), forge):
             self._nesting += 1  # the reply to a forgery may be echoed in turn
             self.deliver(*run.apply(forge))
             self._nesting -= 1

@@ -23,9 +23,9 @@ BURST = 80
 class Strategy:
     """The parameters of one run, and ways to continue it.
 
-    side        the nodes that the current partition leaves connected
-    lies        forgeries before each delivery, on average
-    crashes     the weight of crashes among the moves
+    side          the nodes that the current partition leaves connected
+    forgery_rate  forgeries before each delivery, on average
+    crashes       the weight of crashes among the moves
 
     The others are probabilities:
 
@@ -43,7 +43,7 @@ class Strategy:
         self.side: Sequence[Pid] = self.run.pids
         self.stale = choice((0, 0, 0, 0.2, 0.6))
         self.hold = choice((0.1, 0.3, 0.45))
-        self.lies = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
+        self.forgery_rate = choice((0, 0.3, 1, 3)) if self.run.corrupt else 0
         self.delay = choice((0, 0.1, 0.3, 0.5))
         self.crashes = choice((0, 0, 0.3, 1.2))
         self.unfinished = choice((0.3, 0.6, 0.9))
@@ -180,6 +180,6 @@ class Strategy:
             self.side = self.random.sample(pids, len(pids) - isolated)
 
     def lie(self) -> None:
-        if self.lies:
-            for _ in range(int(self.lies + self.random.random())):
+        if self.forgery_rate:
+            for _ in range(int(self.forgery_rate + self.random.random())):
                 self.adversary.lie(self.side)

@@ -61,7 +61,7 @@ class Uniform:
         }
         self._crash_budget = budget_of(run.runner.start, faults.crashes)
         self._extra: list[Move] = [(action, EXTRA) for action in faults.extra]
-        self._lies: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
+        self._forgeries_to: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
 
     def step(self) -> bool:
         """Take a step, or return False if none is possible."""
@@ -84,7 +84,7 @@ class Uniform:
         if left["duplicates"]:
             moves += [(Duplicate(e), "duplicates") for e in run.network]
         if left["forgeries"]:
-            moves += self._lies
+            moves += self._forgeries_to
         moves += self._node_moves()
         if run.model.timing == "rounds":
             moves += [(Tick(), FREE), *((Drop(e), FREE) for e in run.network if e.src in run.down)]

@@ -115,9 +115,9 @@ class Symmetry:
         """Run the checks that `advance` has deferred, yielding wherever the search may stop."""
         return iter(())
 
-    def improvise(self, node: int) -> None:
+    def stop_caching(self, node: int) -> None:
         """Stop caching a node's steps; see `Space.improvise`."""
-        self.space.improvise(node)
+        self.space.stop_caching(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
         if len(self._group) <= SMALL:
@@ -193,8 +193,8 @@ class Symmetry:
             expected = {self._by_names(after(world, move), order) for move in moves}
             if expected != reached or (world == self.space.first != other):
                 role = type(self.space.start.nodes[a]).__name__
-                said = f"{a} and {b} can't be interchanged, though each is a {role}"
-                raise Unlike(f"{said}: they behave differently when swapped", (a, b))
+                message = f"{a} and {b} can't be interchanged, though each is a {role}"
+                raise Unlike(f"{message}: they behave differently when swapped", (a, b))
 
     def _by_names(self, world: int, order: tuple[Pid, ...]) -> int:
         self._samples += 1
@@ -260,7 +260,7 @@ class Symmetry:
             names = self._names(order)
             parts = self._moved[order] = [
                 *(Memo(partial(self._part, i, names)) for i in range(len(self.space.pids))),
-                Memo(partial(self._story, names)),
+                Memo(partial(self._renamed_history, names)),
             ]
         result = world & self._rest
         for mask, part in zip(self._own, parts, strict=True):
@@ -283,8 +283,8 @@ class Symmetry:
             part, [renamed_envelope(e, names) for e in self._network.contents(bits)]
         )
 
-    def _story(self, names: Names, bits: int) -> int:
-        return self.space.with_told(0, renamed(self.space.told(bits), names))
+    def _renamed_history(self, names: Names, bits: int) -> int:
+        return self.space.with_events(0, renamed(self.space.told(bits), names))
 
     def _inverse(self, order: tuple[Pid, ...] | None) -> Names:
         """Return the renaming that undoes `order`."""

@@ -24,7 +24,7 @@ from playground.search.symmetry.renaming import (
 AUTO = "auto"
 """The symmetry option that selects the largest group of nodes that behave alike."""
 
-STRETCH = 200
+BATCH = 200
 """The number of transitions verified between two checks of the bounds."""
 
 
@@ -76,10 +76,10 @@ class Detected(Symmetry):
                     if not self._commutes({a: b, b: a}, *question):
                         raise Unlike(f"{a} and {b} can't be interchanged", (a, b))
                 self._verified += 1
-                if not self._verified % STRETCH:
+                if not self._verified % BATCH:
                     yield
 
-    def improvise(self, node: int) -> None:
+    def stop_caching(self, node: int) -> None:
         """Keep caching, because only cached transitions can be verified."""
 
     def _commutes(
@@ -118,7 +118,7 @@ class Detected(Symmetry):
         yield behaviour.react(i, body, action, now)
         state = behaviour.bodies[i][body]
         if state.crash_point is not None:
-            unlit = behaviour.body_id(i, state._replace(crash_point=None))
-            effects = behaviour.react(i, unlit, action, now).effects
+            cleared = behaviour.body_id(i, state._replace(crash_point=None))
+            effects = behaviour.react(i, cleared, action, now).effects
             for k in (*self.space.faults.points(effects)[1:effects], effects):
-                yield behaviour.react(i, behaviour.with_crash_point(i, unlit, k), action, now)
+                yield behaviour.react(i, behaviour.with_crash_point(i, cleared, k), action, now)

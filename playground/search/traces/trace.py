@@ -20,11 +20,11 @@ def trace_back(
             for _ in space.moves(world):
                 pass
         except Raised as again:
-            raised.actions = the_way(space, way(world), again)
+            raised.actions = trace_to_failure(space, way(world), again)
             return
 
 
-def the_way(space: Space, moves: Sequence[Move], raised: Raised) -> tuple[Action, ...]:
+def trace_to_failure(space: Space, moves: Sequence[Move], raised: Raised) -> tuple[Action, ...]:
     """Return the trace of these moves, followed by the step in which the handler raised."""
     whole = actions_of(space, [*moves, Move(raised.moment, 0)])
     return (*reordered(space.start, whole[:-1]), whole[-1])

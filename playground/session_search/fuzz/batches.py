@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from playground.catalog import catalog
 from playground.search.errors import SearchError, Stopped
-from playground.search.exhaustive.breadth_first import no_garbage
+from playground.search.exhaustive.breadth_first import without_gc
 from playground.search.sampling.fuzzer import Fuzzer, Tally
 from playground.session.session import Session
 from playground.session_search.cluster_search import loader
@@ -29,7 +29,7 @@ from playground.session_search.snapshot import SessionSnapshot
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.search.cluster.reach import Cluster
+    from playground.search.cluster.connection import Cluster
 
 _BUSY = Lock()
 """The threads of a Dask worker share one cached fuzzer."""
@@ -95,7 +95,7 @@ def run_batch(sent: bytes, number: int, seconds: float, steps: float) -> bytes:
         if monotonic() > deadline or max(tally.effort.steps, tally.effort.runs) >= steps:
             raise Stopped
 
-    with _BUSY, suppress(Stopped), no_garbage():
+    with _BUSY, suppress(Stopped), without_gc():
         fuzzer, seed = _opened(sent)
         fuzzer.batch(seed, number, tally, poll)
     return pickle.dumps(tally)

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from playground.core import Heal
 from playground.search.errors import SearchError, Stopped
-from playground.search.exhaustive.breadth_first import no_garbage
+from playground.search.exhaustive.breadth_first import without_gc
 from playground.search.sampling.fuzzer import LATER_BATCHES, Effort, Tally
 from playground.session.session import Session
 from playground.session_search.cluster_search import reached
@@ -67,7 +67,7 @@ def fuzz(
     start, healing = scratch(session), (Heal(),) if session.world.cuts else ()
     for action in healing:  # runs make their own partitions, and goals need this one to end
         start.history.do(action)
-    with in_a_sentence(scratch(session), healing), no_garbage():
+    with in_a_sentence(scratch(session), healing), without_gc():
         campaign = _Campaign(start, scope, budget, progress)
         campaign.run()
         effort, failure = campaign.tally.effort, campaign.tally.failure

@@ -8,7 +8,7 @@ from functools import cache, partial
 from typing import NamedTuple
 
 from playground.protocol import Property
-from playground.search.errors import Unfit
+from playground.search.errors import Unsupported
 from playground.search.packed.identity import Numbering
 from playground.search.packed.space import Space
 from playground.search.proof.automaton import Automaton, Closure, States
@@ -17,7 +17,7 @@ from playground.search.proof.effort import CALL, STATE, Effort
 from playground.search.properties.read_sets import ReadSet
 
 
-class Look(NamedTuple):
+class Projection(NamedTuple):
     """Representative states of a node before and after a step, as far as a property can distinguish
     them. Both are equal if the node takes no step.
     """
@@ -27,15 +27,15 @@ class Look(NamedTuple):
     spent: Spent
 
 
-Looks = frozenset[Look]
+Projections = frozenset[Projection]
 Steps = frozenset[tuple[int, int]]
 
 
-class Wider(Exception):
+class ReadSetGrew(Exception):
     """The property's read set has grown, so its equivalence classes are out of date."""
 
 
-class RegionJudge:
+class RegionChecker:
     """Searches regions for a world that violates one property, or that reaches one goal."""
 
     def __init__(
@@ -65,7 +65,7 @@ class RegionJudge:
         while True:
             try:
                 return self._finds(shared, region)
-            except Wider:
+            except ReadSetGrew:
                 self._forget()
 
     def finds_in_tick(self, shared: int, steps: Sequence[Steps]) -> bool:
@@ -73,7 +73,7 @@ class RegionJudge:
         while self.property.kind == "between":
             try:
                 return self._any(shared, [self._looks(i, each) for i, each in enumerate(steps)])
-            except Wider:
+            except ReadSetGrew:
                 self._forget()
         return False
 
@@ -81,7 +81,7 @@ class RegionJudge:
         self._examples = [cache(partial(self._example, node.i)) for node in self._nodes]
         self._first_alike = dict[int, int]()
         self._classes = Numbering()
-        self._interned = dict[Looks, Looks]()
+        self._interned = dict[Projections, Projections]()
         self._still = cache(self._of_states)
         self._moving = cache(self._of_steps)
         self._done = set[object]()
@@ -99,21 +99,23 @@ class RegionJudge:
             self._done.add(kind)
         return False
 
-    def _of_states(self, node: Automaton, states: States) -> Looks:
+    def _of_states(self, node: Automaton, states: States) -> Projections:
         return self._looks(node.i, ((state, state) for state in states))
 
-    def _of_steps(self, node: Automaton, closure: Closure) -> Looks:
+    def _of_steps(self, node: Automaton, closure: Closure) -> Projections:
         """Return the node's steps that the property can observe."""
         example = self._examples[node.i]
         steps = [step for step in node.steps(closure) if example(step[0]) != example(step[1])]
         return self._looks(node.i, steps)
 
-    def _looks(self, i: int, steps: Iterable[tuple[int, int]]) -> Looks:
+    def _looks(self, i: int, steps: Iterable[tuple[int, int]]) -> Projections:
         example = self._examples[i]
         alike = defaultdict[tuple[int, int], list[int]](list)
         for before, after in steps:
             alike[example(before), example(after)].append(after)
-        looks = frozenset(Look(*step, self._budgets.least(ends)) for step, ends in alike.items())
+        looks = frozenset(
+            Projection(*step, self._budgets.least(ends)) for step, ends in alike.items()
+        )
         return self._interned.setdefault(looks, looks)
 
     def _example(self, i: int, state: int) -> int:
@@ -124,7 +126,7 @@ class RegionJudge:
         own = state & (space.bodies[i].mask | space.ghosts[i].mask)
         return self._first_alike.setdefault(self._classes.number(seen), own)
 
-    def _any(self, shared: int, looks: Sequence[Looks]) -> bool:
+    def _any(self, shared: int, looks: Sequence[Projections]) -> bool:
         for before, after in self._combinations(looks):
             kind = shared & self._shared, before, after
             if kind not in self._passed:
@@ -134,7 +136,7 @@ class RegionJudge:
                 self._effort.spend(CALL)
         return False
 
-    def _combinations(self, looks: Sequence[Looks]) -> Iterator[tuple[int, int]]:
+    def _combinations(self, looks: Sequence[Projections]) -> Iterator[tuple[int, int]]:
         """Yield each combination of one class per node that fits within the fault budgets."""
         todo = [(0, 0, 0, self._budgets.nothing)]
         while todo:
@@ -149,14 +151,14 @@ class RegionJudge:
                     todo.append((i + 1, before | look.before, after | look.after, both))
 
     def _is_found(self, before: int, after: int) -> bool:
-        """Evaluate the property on one combination. Raises Wider or Unfit."""
+        """Evaluate the property on one combination. Raises ReadSetGrew or Unsupported."""
         p, space, fields = self.property, self._space, self._reads.fields
         worlds = (before, after) if p.kind == "between" else (before,)
-        verdict, read = self._reads.judged(p, space, *worlds)
+        verdict, read = self._reads.evaluate(p, space, *worlds)
         if p.kind == "between" and read & space.now.mask:
-            raise Unfit(f"{p.name} compares clocks before and after a step")
+            raise Unsupported(f"{p.name} compares clocks before and after a step")
         shared = self._shared | read & (space.history | space.now.mask)
         if (shared, fields) != (self._shared, self._reads.fields):
             self._shared = shared
-            raise Wider
+            raise ReadSetGrew
         return bool(verdict) == (p.kind == "eventually")

@@ -20,7 +20,7 @@ from playground.search.packed.behaviour import Behaviour, Body
 from playground.search.result import Bounds, Minimal, Progress, Result
 from playground.search.walk import walk
 
-ALONE = 60.0
+CLIENT_TIMEOUT = 60.0
 """The seconds without a poll after which the client is assumed to be gone."""
 
 
@@ -36,7 +36,7 @@ class Share(NamedTuple):
     seed: int = 0
 
 
-class Ear(NamedTuple):
+class Status(NamedTuple):
     """A running search's progress, the depth at which to stop, and the time of the last poll."""
 
     progress: Progress
@@ -44,15 +44,15 @@ class Ear(NamedTuple):
     asked: float = 0.0
 
 
-_under_way: dict[str, Ear] = {}
+_running: dict[str, Status] = {}
 
 
-def listen(enough: Mapping[str, int | None]) -> dict[str, Progress]:
+def poll(enough: Mapping[str, int | None]) -> dict[str, Progress]:
     """Return the progress of those named searches that run here, and set their depth limits."""
-    here = [name for name in enough if name in _under_way]
+    here = [name for name in enough if name in _running]
     for name in here:
-        _under_way[name] = _under_way[name]._replace(enough=enough[name], asked=monotonic())
-    return {name: _under_way[name].progress for name in here}
+        _running[name] = _running[name]._replace(enough=enough[name], asked=monotonic())
+    return {name: _running[name].progress for name in here}
 
 
 class Findings(NamedTuple):
@@ -78,11 +78,11 @@ class Findings(NamedTuple):
             behaviour.hear(*question)
 
 
-def carry_out(sent: bytes, share: Share, bounds: Bounds) -> bytes:
+def execute(sent: bytes, share: Share, bounds: Bounds) -> bytes:
     """Run a search and return its findings or its error. They are pickled, because only a process
     that has loaded the protocol can read them.
     """
-    _under_way[share.name] = Ear(Progress(0, 0, 0, 0, 0), asked=monotonic())
+    _running[share.name] = Status(Progress(0, 0, 0, 0, 0), asked=monotonic())
     try:
         job = opened(sent)
         return pickle.dumps(_found(job, _search(job, share, bounds)))
@@ -91,15 +91,15 @@ def carry_out(sent: bytes, share: Share, bounds: Bounds) -> bytes:
     except SearchError as error:
         return pickle.dumps(str(error))
     finally:
-        del _under_way[share.name]
+        del _running[share.name]
 
 
 def _search(job: Job, share: Share, bounds: Bounds) -> Result:
     def hear(progress: Progress) -> None:
-        ear = _under_way[share.name] = _under_way[share.name]._replace(progress=progress)
+        ear = _running[share.name] = _running[share.name]._replace(progress=progress)
         if ear.enough is not None and progress.depth >= ear.enough:
             raise Stopped
-        if monotonic() - ear.asked > ALONE:
+        if monotonic() - ear.asked > CLIENT_TIMEOUT:
             raise Stopped
 
     properties = [job.properties[i] for i in share.properties]

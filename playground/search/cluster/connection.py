@@ -20,10 +20,10 @@ from playground.search.errors import SearchError
 Future = Any
 """A Dask future."""
 
-PATIENCE = 5.0
+TIMEOUT = 5.0
 """The timeout for a reply from the cluster, in seconds."""
 
-DESERTED = 30.0
+NO_WORKER_TIMEOUT = 30.0
 """The seconds without any worker after which a search fails. A new worker takes time to start."""
 
 TICK = 0.2
@@ -32,9 +32,9 @@ TICK = 0.2
 LOCAL = "local"
 """The address that stands for a cluster on the cores of this machine."""
 
-NEEDED = "playground.search.cluster.share"
+NEEDED = "playground.search.cluster.worker"
 
-HOW = "start one with `dask scheduler` and `dask worker`, see docs/cluster.md"
+START_HINT = "start one with `dask scheduler` and `dask worker`, see docs/cluster.md"
 
 
 class Cluster:
@@ -65,7 +65,7 @@ class Cluster:
             with self._client.as_current():
                 self._dask.wait(futures, timeout=TICK, return_when="FIRST_COMPLETED")
         except TimeoutError:
-            self._look_after()
+            self._check_alive()
         return [future for future in futures if future.done()]
 
     def result(self, future: Future) -> Any:
@@ -80,14 +80,14 @@ class Cluster:
         except (self._dask.CancelledError, OSError) as error:
             raise SearchError("the connection to the cluster was lost") from error
 
-    def _look_after(self) -> None:
+    def _check_alive(self) -> None:
         now = time.monotonic()
-        if now - self._looked < PATIENCE:
+        if now - self._looked < TIMEOUT:
             return
         self._looked = now
         if self._client.nthreads():
             self._seen = now
-        elif now - self._seen > DESERTED:
+        elif now - self._seen > NO_WORKER_TIMEOUT:
             raise SearchError("all workers of the cluster were lost")
 
     def everywhere(self, work: Callable[..., Any], *given: Any) -> list[Any]:
@@ -101,7 +101,7 @@ class Cluster:
 
 
 @contextmanager
-def reach(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Cluster]:
+def connect(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Cluster]:
     """Connect to the scheduler at `address`. Raises SearchError if there is none, or if an option
     works only in a single process.
     """
@@ -112,18 +112,18 @@ def reach(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Clus
     try:
         dask: Any = import_module("distributed")
     except ImportError as error:
-        said = "a search on a cluster needs Dask: pip install 'protocol-playground[cluster]'"
-        raise SearchError(said) from error
+        message = "a search on a cluster needs Dask: pip install 'protocol-playground[cluster]'"
+        raise SearchError(message) from error
     with _quiet(), _scheduler(dask, address) as address:
         workers = _workers(address)
         if not workers:
-            raise SearchError(f"the cluster at {address} has no worker; {HOW}")
-        client = dask.Client(address, timeout=PATIENCE, set_as_default=False)
+            raise SearchError(f"the cluster at {address} has no worker; {START_HINT}")
+        client = dask.Client(address, timeout=TIMEOUT, set_as_default=False)
         try:
-            _able(client)
+            _check_workers(client)
             yield Cluster(dask, client, workers)
         finally:
-            client.close(timeout=PATIENCE)
+            client.close(timeout=TIMEOUT)
 
 
 @contextmanager
@@ -149,27 +149,29 @@ def _workers(address: str) -> list[str]:
     except ValueError:
         sensible = False
     if not sensible:
-        said = f"{address!r} is not the address of a cluster; one looks like tcp://127.0.0.1:8786"
-        raise SearchError(said)
+        message = (
+            f"{address!r} is not the address of a cluster; one looks like tcp://127.0.0.1:8786"
+        )
+        raise SearchError(message)
     try:
-        with socket.create_connection((host, port), PATIENCE):
+        with socket.create_connection((host, port), TIMEOUT):
             pass  # fail fast if the connection is refused
         return asyncio.run(_asked(address))
     # Another service on that port may send any reply.
     except (OSError, ValueError, TypeError, KeyError, MemoryError) as error:
-        raise SearchError(f"no Dask scheduler answers at {address}; {HOW}") from error
+        raise SearchError(f"no Dask scheduler answers at {address}; {START_HINT}") from error
 
 
 async def _asked(address: str) -> list[str]:
     core: Any = import_module("distributed.core")
     secure: Any = import_module("distributed.security")
     how = secure.Security().get_connection_args("client")  # Dask's own TLS configuration
-    async with core.rpc(address, timeout=PATIENCE, connection_args=how) as scheduler:
-        known = await asyncio.wait_for(scheduler.identity(), PATIENCE)
+    async with core.rpc(address, timeout=TIMEOUT, connection_args=how) as scheduler:
+        known = await asyncio.wait_for(scheduler.identity(), TIMEOUT)
     return sorted(known["workers"])
 
 
-def _able(client: Any) -> None:
+def _check_workers(client: Any) -> None:
     """Raise SearchError if a worker lacks the playground. The probe uses only the standard library,
     because a task that cannot be unpickled would kill the worker.
     """
