@@ -7,7 +7,7 @@ from math import inf
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from playground.catalog import catalog
+from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
 from playground.protocol import Map, Pid
 from playground.search import Bounds, Faults, Result
@@ -46,6 +46,7 @@ def load(name: str, beside: str | Path = "") -> ProtocolFile:
     `load("ring.py", __file__)` loads ring.py from the test's folder. Pass the result's `module` to
     `search`.
     """
+    program_names.allow(name, Path(beside).parent)
     return catalog.load(name, Path(beside).parent)
 
 

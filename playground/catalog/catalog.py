@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from functools import cached_property
 from pathlib import Path
@@ -15,11 +15,13 @@ from warnings import warn_explicit
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.arguments import setup_argument
 from playground.catalog.modules import calling, from_file, from_package, imported, sibling
+from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import first_line as first_line
 from playground.catalog.protocol_index import names as names
 from playground.catalog.protocol_index import offered, packaged
 from playground.catalog.protocol_index import titles as titles
 from playground.catalog.silence import silent
+from playground.core import Action, Envelope, World
 from playground.protocol import (
     Ask,
     Choice,
@@ -136,7 +138,7 @@ class ProtocolFile:
         """Return the event with this class name or label, ignoring case."""
         return self.namesakes(base, name)[0]
 
-    def namesakes(self, base: type[E], name: str) -> list[type[E]]:
+    def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
         """Return all events with this name. Each layer may have its own."""
         known = [e for e in self._all_events if issubclass(e, base)]
         if found := [e for e in known if name == e.__name__]:
@@ -198,7 +200,7 @@ class ProtocolFile:
     @cached_property
     def bugs(self) -> dict[str, Bug]:
         """The known bugs of the sibling module `<name>_wrong`."""
-        module = sibling(self.module, "_wrong")
+        module = self._sibling("_wrong")
         own = vars(module).values() if module else ()
         found = [c for c in own if isinstance(c, type) and "__breaks__" in vars(c)]
         bugs = {
@@ -217,8 +219,19 @@ class ProtocolFile:
         return self.
         """
         for ending in ("_wrong", "_traitor"):
-            sibling(self.module, ending)
+            self._sibling(ending)
         return self
+
+    def _sibling(self, ending: str) -> ModuleType | None:
+        return sibling(self.module, ending)
+
+    def finish(self, world: World) -> Sequence[Action] | None:
+        """Return the actions of `finish`, if a fair run cannot do its job."""
+        return None
+
+    def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
+        """Return what to show instead of a preview, if a delivery cannot be tried out."""
+        return ()
 
     def strategies(self, role: type[Role]) -> dict[str, type[Role]]:
         """Return the Byzantine strategies for a role: "silent", and the role's subclasses in the
@@ -226,7 +239,7 @@ class ProtocolFile:
         """
         right = [c for c in self.roles if "__breaks__" not in vars(c)]
         honest: Any = next(c for c in role.__mro__ if c in right)
-        module = sibling(self.module, "_traitor")
+        module = self._sibling("_traitor")
         classes = [x for x in vars(module).values() if isinstance(x, type)] if module else []
         found = [c for c in classes if issubclass(c, honest) and c not in self.roles]
         return {"silent": silent(honest)} | {snake(c.__name__): c for c in found}
@@ -320,6 +333,10 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
     A file is looked for in `folder`, then in the working directory. With `again`, it is imported
     anew.
     """
+    if is_program(name):
+        from playground.catalog.program_file import load_program  # no other command waits for it
+
+        return load_program(name, folder)
     if name.lower().endswith(".py"):
         beside = (folder or Path()) / name
         path = beside if beside.is_file() else Path(name)

@@ -18,6 +18,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from playground.cli import names
 from playground.cli.table import COMMANDS, COMPLETING
+from playground.consent import FLAG
 from playground.text.errors import BadInput, nearest
 
 
@@ -93,6 +94,9 @@ def playground(
     ] = False,
     follow: Annotated[
         bool, typer.Option("--follow", help="Mirror that lecture, read-only.")
+    ] = False,
+    allow_programs: Annotated[  # `run` reads it, because it may follow any command
+        bool, typer.Option(FLAG, help="Start the programs that files name, without asking.")
     ] = False,
     version: Annotated[
         bool, typer.Option("--version", help="Print the version.", callback=version, is_eager=True)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from playground.cli import node
 from playground.cli import search_options as options
 from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
@@ -50,6 +51,8 @@ Jobs = Annotated[
 
 def command(
     target: options.Target,
+    workload: node.Workload = "",
+    nodes: node.NodeCount = None,
     set_: Sets = None,
     ask: Asks = None,
     until: options.Until = 0,
@@ -65,6 +68,7 @@ def command(
 ) -> int:
     """Look for safety and liveness bugs in random runs with every fault that the model allows.
 
+    With --workload, the target is a Maelstrom program, and a failure is saved even without --save.
     A failing run is shrunk and confirmed by replay. Exits with 0 if no violation is found, with 1
     if one is, and with 2 on bad input or if a handler raises an exception.
     """
@@ -72,6 +76,9 @@ def command(
     from playground.session_search.fuzz.campaign import Budget, fuzz
     from playground.session_search.fuzz.planning import Scope
 
+    if workload or nodes is not None:
+        save = save or Path(f"{Path(target).resolve().stem}_failure.toml")
+        target, set_ = node.named(target, workload, nodes, set_ or [])
     shared.check_options(time, save, force)
     if jobs and cluster:
         raise BadInput("a cluster uses all its workers; leave out --jobs or --cluster")
@@ -89,7 +96,9 @@ def command(
         emit(result.report())
     else:
         _print(result, save)
-    return 130 if result.stopped == "interrupt" else int(result.violation is not None)
+    return (
+        130 if result.stopped == "interrupt" else int(bool(result.violation or result.complaints))
+    )
 
 
 def _cores() -> int:
@@ -110,11 +119,14 @@ def _print(result: FuzzResult, save: Path | None) -> None:
         )
         for sentence in result.coverage():
             say(sentence, hang=2)
+        for sentence in result.complaints:
+            say(sentence, "bad", hang=2)
         return
     say(found.headline(), "bad" if found.blame.bug else "warn")
     say(found.assessment())
     if found.trace:
-        say(f"Counterexample, {'' if found.minimal else 'partly '}shrunk and confirmed by replay:")
+        how = f", {'' if found.minimal else 'partly '}shrunk and confirmed by replay"
+        say(f"Counterexample{how * found.replayable}:")
         shared.print_run(found.trace, found.sentences)
     else:
         say("The starting state already shows the violation.")

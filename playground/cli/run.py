@@ -12,7 +12,8 @@ import os
 import sys
 from pathlib import Path
 
-from playground.cli import opening
+from playground import consent
+from playground.cli import confirm, opening
 from playground.cli.out import error, shown, wide_enough
 from playground.text.errors import BadInput
 
@@ -23,7 +24,8 @@ def run(arguments: list[str]) -> int:
     """Execute a command line and return its exit status."""
     wide_enough()
     try:
-        status = _carry_out(arguments)
+        with confirm.policy_for(arguments):
+            status = _carry_out([word for word in arguments if word != consent.FLAG])
         if sys.stdout:  # None if the process started with stdout closed
             sys.stdout.flush()
     except BadInput as bad:

@@ -29,6 +29,7 @@ COMMANDS = {
         "search:command", "Search all runs within bounds for a property violation."
     ),
     "fuzz": CommandEntry("fuzz:command", "Find bugs in random runs with every allowed fault."),
+    "node": CommandEntry("node:command", "Run a Maelstrom program as the nodes of a cluster."),
     "compare": CommandEntry(
         "compare:command", "Play one script on several protocols side by side."
     ),

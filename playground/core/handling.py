@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from playground.core.errors import HandlerFailed
+from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.layers import LayerCall, call_for, reaction
 from playground.core.network import Envelope
 from playground.protocol import (
@@ -72,7 +72,7 @@ def handled(
 def _called(before: Role, event: Event | None, call: LayerCall, clock: Instant | None) -> NodeStep:
     try:
         after, effects = reaction(before, call, clock)
-    except Overrun:
+    except (Overrun, NotEnabled):
         raise
     except (Exception, SystemExit) as error:
         raise HandlerFailed(before.pid, event, error) from error

@@ -68,6 +68,8 @@ def call_for(node: Role, event: Event, *src: Pid, path: Path = ()) -> LayerCall 
     part = layer_at(node, path, making) if path else node
     name = part.handlers.get(kind) if part is not None else None
     if name is None:
+        if src and hasattr(part, "__receive__"):  # its messages are only known at run time
+            return LayerCall("__receive__", (*src, event), path)
         return None
     original = Signed(event, *src) if kind.signed and src else None
     return LayerCall(name, (*src, *event), path, original)

@@ -100,6 +100,7 @@ class Role(_Record):
     stable_fields: ClassVar[frozenset[str]] = frozenset()
     volatile_fields: ClassVar[dict[str, Any]] = {}  # the plain defaults that a crash restores
     layers: ClassVar[tuple[str, ...]] = ()
+    __hidden__: ClassVar[frozenset[str]] = frozenset()  # variables that are never shown or saved
     _first_values: ClassVar[dict[str, First]] = {}
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
     _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises
@@ -443,11 +444,12 @@ def _is_role(value: object) -> bool:
     return isinstance(value, Role)
 
 
-def variables(node: Role) -> Iterator[tuple[str, Any, bool]]:
+def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool]]:
     """Yield (name, value, is stable) for each variable. A layer's variables have dotted names."""
     for path, part in stack(node):
         for name in part.variables():
-            yield dotted((*path, name)), getattr(part, name), name in part.stable_fields
+            if hidden or name not in part.__hidden__:
+                yield dotted((*path, name)), getattr(part, name), name in part.stable_fields
 
 
 def place_of(node: Role, path: Path) -> tuple[Path, Path]:

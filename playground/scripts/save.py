@@ -12,6 +12,7 @@ from typing import Any
 
 import msgspec
 
+from playground.catalog import program_names
 from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
 from playground.protocol.roles import variables
 from playground.scripts.expectations import SUMS
@@ -182,6 +183,9 @@ def write(scenario: Scenario, path: Path) -> None:
 
 def seen_from(path: Path, protocol: str) -> str:
     """Name a protocol in or below the file's folder by a relative path, so both can be moved."""
+    if program_names.is_program(protocol):
+        workload, program = program_names.split(protocol)
+        return program_names.program_name(workload, seen_from(path, program))
     folder = path.parent.resolve()
     if Path(protocol).is_absolute() and Path(protocol).is_relative_to(folder):
         return Path(protocol).relative_to(folder).as_posix()

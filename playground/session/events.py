@@ -352,6 +352,9 @@ def _note(before: State, result: Transition) -> str:
     went_down = naturally(result.state.world.down - before.world.down)
     if went_down and not isinstance(result.action, Crash):
         return f"{', '.join(went_down)} crashed in the middle of this step"
+    if step.node_steps and hasattr(step.node_steps[0].after, "__note__"):
+        last: Any = step.node_steps[-1].after  # explains a step that changes only hidden variables
+        return str(last.__note__(step.node_steps[0].before))
     return _hour(result)
 
 

@@ -91,7 +91,7 @@ class Resolver:
         """Return the event classes with this name and these fields. Each layer may have its own."""
         found: Wanted = {}
         wrong: list[BadInput] = []
-        for kind in self._protocol.namesakes(base, name):
+        for kind in self._protocol.namesakes(base, name, [field for field, _ in fields]):
             try:
                 found[kind] = self._fields(kind, fields)
             except BadInput as error:

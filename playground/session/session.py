@@ -12,6 +12,7 @@ from playground.core import (
     Action,
     CannotStep,
     Crash,
+    Deliver,
     Elapse,
     Envelope,
     Heal,
@@ -387,12 +388,23 @@ class Session:
         for flight in self.state.in_flight():
             if flight.held:
                 self.history.do(MessageAction("release", flight.key))
+        if (actions := self.protocol.finish(self.world)) is not None:
+            for action in actions:
+                self.history.do(self._session_action(action))
+            return
         self._believe_the_truth()
         mark, fair = self.history.mark(), FairRun(self.reached, self.seed)
         self.run(fair, PATIENCE)
         if fair.storm:
             self.history.roll_back(mark)
             self.settle()
+
+    def _session_action(self, action: Action) -> SessionAction:
+        """A session delivers the oldest of equal messages."""
+        if not isinstance(action, Deliver):
+            return action
+        keys = (key for key, f in self.state.flights.items() if f.envelope == action.envelope)
+        return MessageAction("deliver", min(keys))
 
     def settle(self) -> None:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""

@@ -17,7 +17,7 @@ from contextlib import suppress
 from queue import SimpleQueue
 from typing import Any, BinaryIO, Literal, NamedTuple
 
-from playground.catalog import catalog
+from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
 from playground.core import Ask
 from playground.search.result import Progress
@@ -96,6 +96,7 @@ class Searcher:
     def _begin(self, moment: SessionSnapshot) -> tuple[Session, tuple[Ask, ...]]:
         name = moment.protocol
         if name not in self._protocols:
+            program_names.allow(name)  # the parent is already running it
             self._protocols[name] = catalog.load(name).whole()
         return moment.restore(self._protocols[name])
 

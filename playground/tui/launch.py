@@ -7,6 +7,7 @@ from io import TextIOWrapper
 from typing import TYPE_CHECKING, Any, Literal
 
 from playground import config as config_file
+from playground import consent
 from playground.catalog import comparisons, courses
 from playground.config import Config
 from playground.tui.app import Playground, last_left, side_by_side
@@ -68,6 +69,7 @@ def run(
     else:
         opened = open_session.OpenSession.open(name, until, setup) if name else None
         app = Playground(opened=opened, config=config)
+    consent.stop_asking()
     status = app.run()
     if app.opened is not None:
         app.opened.close()

@@ -118,6 +118,8 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     role: Any = type(layer_at(node, envelope.path) or node)
     kind: Any = type(envelope.message)
     title = f"{dotted((envelope.dst, *envelope.path))} · {_called(role, kind)}"
+    if instead := session.protocol.no_preview(state.world, envelope):
+        return Preview(title, effects=instead)
     action = MessageAction("deliver", key)
     why = why_not(state, flight)
     calls: list[Call] = []
@@ -164,6 +166,8 @@ def _sends(envelope: Envelope) -> str:
 
 def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:
     name = role.handlers.get(kind)
+    if hasattr(role, "__receive__"):
+        return f"{role.__name__} receives {kind.__name__}"
     return f"{role.__name__}.{name}" if name else f"{role.__name__} ignores {kind.__name__}"
 
 

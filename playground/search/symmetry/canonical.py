@@ -247,7 +247,7 @@ class Symmetry:
             text((renamed(e.src, names), renamed(e.dst, names), renamed(e.message, names)))
             for e in self._network.contents(bits)
         )
-        fields = tuple(value for _, value, _ in variables(body.role))
+        fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
         state = text(renamed(fields, names)), sorted(map(text, renamed(body.timers, names)))
         facts = [sorted(text(renamed(f, names)) for f in kind) for kind in seen]
         times = body.clock, sorted(map(text, renamed(body.due, names)))

@@ -6,6 +6,7 @@ finding   shrinks a failure and confirms it in the session
 liveness  runs the live schedule after the faults, and proves dead ends
 batches   runs batches here, on other cores or on a cluster
 campaign  `fuzz()`
+programs  the same for a Maelstrom program
 result    what it returns, as text and as JSON
 screen    the same for the search form
 """

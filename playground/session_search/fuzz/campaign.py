@@ -11,6 +11,7 @@ from math import inf
 from time import monotonic, sleep
 from typing import NamedTuple
 
+from playground.catalog.program_names import is_program
 from playground.core import Heal
 from playground.search.errors import SearchError, Stopped
 from playground.search.exhaustive.breadth_first import without_gc
@@ -64,6 +65,10 @@ def fuzz(
 ) -> FuzzResult:
     """Look for a bug from the present state, which does not change.  Raises BadInput, and its
     subclass FailingRun if a handler raises an exception."""
+    if is_program(session.protocol.name):
+        from playground.session_search.fuzz.programs import fuzz_program
+
+        return fuzz_program(session, scope, budget, progress)
     start, healing = scratch(session), (Heal(),) if session.world.cuts else ()
     for action in healing:  # runs make their own partitions, and goals need this one to end
         start.history.do(action)

@@ -45,6 +45,7 @@ class Finding:
     minimal: bool
     session: Session
     varied: bool = False
+    replayable: bool = True
 
     def headline(self) -> str:
         verbs = {"safety": "is violated", "dead_end": "can no longer be reached"}
@@ -63,6 +64,8 @@ class Finding:
     def hints(self) -> list[str]:
         """Return what an author can do if the protocol was never meant to handle this run."""
         hints, down = [], sorted(self.session.world.down)
+        if not self.replayable:
+            hints.append("The program runs in real time, so a replay may turn out differently.")
         if self.varied:
             hints.append("The run has inputs beyond the workload; --ask restricts the inputs.")
         if self.kind != "safety" and down:

@@ -43,12 +43,15 @@ class FuzzResult:
     faults: tuple[str, ...]
     checked: tuple[str, ...]
     workload_goals: tuple[str, ...]
+    complaints: tuple[str, ...] = ()
 
     def check(self) -> FuzzResult:
         """Raise AssertionError with the counterexample, if there is one."""
         __tracebackhide__ = True  # pytest shows the line that called it
         if self.violation is not None:
             raise AssertionError(str(self))
+        if self.complaints:
+            raise AssertionError(" ".join(self.complaints))
         return self
 
     def __str__(self) -> str:
@@ -106,6 +109,7 @@ class FuzzResult:
             "checked": list(self.checked),
             "not_checked": self.unchecked,
             "workload_goals": list(self.workload_goals),
+            **({"complaints": list(self.complaints)} if self.complaints else {}),
             "violation": found
             and {
                 "property": found.property.name,

@@ -1,0 +1,92 @@
+"""Loads a Maelstrom program as a protocol, whose messages are only known at run time."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeVar, cast
+
+from playground.catalog.catalog import ProtocolFile
+from playground.catalog.program_names import program_name, split
+from playground.core import Action, Envelope, World
+from playground.programs.definition import ProgramProtocol
+from playground.programs.history import Program
+from playground.programs.messages import JsonMessage, classes_with_fields, line_of
+from playground.programs.node import Node
+from playground.programs.run import Run
+from playground.programs.settling import settle
+from playground.programs.workloads import WORKLOADS
+from playground.protocol import Event, Map, Message
+from playground.protocol.pictures import Picture
+from playground.text.errors import BadInput, unknown
+
+E = TypeVar("E", bound=Event)
+
+
+def load_program(name: str, folder: Path | None) -> ProgramFile:
+    """Load node:WORKLOAD:PATH, where PATH starts at `folder`.  Raises BadInput."""
+    workload, written = split(name)
+    if workload not in WORKLOADS:
+        raise BadInput(unknown("workload", workload, WORKLOADS))
+    if os.name != "posix" or sys.platform == "emscripten":
+        raise BadInput("programs as nodes need Linux or macOS; on Windows, use WSL")
+    path = (folder or Path()) / written
+    try:
+        if not written or "\0" in written or not (path.is_file() or any(path.glob("*.go"))):
+            what = "is a folder without Go files" if written and path.is_dir() else "does not exist"
+            raise BadInput(f"the program {path} {what}")
+        program = Program(path.resolve())
+    except OSError as error:
+        raise BadInput(f"the program {path} cannot be read: {error.strerror}") from None
+    module = ProgramProtocol(program, WORKLOADS[workload])
+    return ProgramFile(program_name(workload, path), module)
+
+
+@dataclass(frozen=True)
+class ProgramFile(ProtocolFile):
+    module: ProgramProtocol
+
+    @property
+    def place(self) -> str:
+        return program_name(self.module.requests.name, self.module.program.path)
+
+    @property
+    def fingerprint(self) -> str:
+        return self.module.program.fingerprint
+
+    @property
+    def events(self) -> Map[str, type[Event]]:  # type: ignore[override]
+        """Includes the messages seen so far, each in its latest shape."""
+        seen = {kind.__name__: kind for kind in self.module.program.kinds}
+        return Map({**seen, **{event.__name__: event for event in self._all_events}})
+
+    @property
+    def pictures(self) -> tuple[Picture, ...]:  # type: ignore[override]
+        return self.module.requests.pictures
+
+    def _sibling(self, ending: str) -> None:
+        """The files beside a program are never imported."""
+
+    def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
+        """A program may send any message.  The class with exactly these fields comes first."""
+        if base is not Message:
+            return super().namesakes(base, name, fields)
+        return cast(list[type[E]], classes_with_fields(name, fields, self.module.program.kinds))
+
+    def finish(self, world: World) -> Sequence[Action]:
+        run = Run(world)
+        settle(run, self.module.requests)
+        return run.actions
+
+    def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
+        """A preview would move the node's process ahead, and any other step would need a replay."""
+        node, message = world.nodes[envelope.dst], envelope.message
+        if not (isinstance(node, Node) and isinstance(message, JsonMessage)) or node.stopped:
+            return ()
+        line = line_of(envelope.src, envelope.dst, message)
+        if node.past is None or line in node.past.children:
+            return ()
+        return (f"{node.pid} reads {line[:1000]}", "to see what it does, deliver it and undo")

@@ -1,0 +1,37 @@
+"""Decides how a command line may get consent to start the programs that files name."""
+
+from __future__ import annotations
+
+import os
+import sys
+from contextlib import AbstractContextManager
+from pathlib import Path
+
+from playground import consent
+from playground.cli.out import shown
+from playground.cli.table import COMMANDS
+from playground.text.errors import BadInput
+
+MAY_START = frozenset({"open", "node", "play", "export", "fuzz", "simulate", "compare", "course"})
+"""Every other command never starts a program."""
+
+
+def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
+    """Raises BadInput if the flag is given to a command that never starts programs."""
+    first = next((word for word in arguments if not word.startswith("-")), "open")
+    command, flagged = first if first in COMMANDS else "open", consent.FLAG in arguments
+    if flagged and command not in MAY_START:
+        raise BadInput(f"{command} never starts a program; leave out {consent.FLAG}")
+    if command not in MAY_START or "TEXTUAL_DRIVER" in os.environ:  # a visitor of `serve`
+        return consent.policy()
+    return consent.policy(flagged, _ask)
+
+
+def _ask(path: Path) -> bool:
+    if not all(stream and stream.isatty() for stream in (sys.stdin, sys.stderr)):
+        return False
+    sys.stderr.write(
+        f"This would start the program {shown(str(path))}, with your permissions.\nStart it? [y/N] "
+    )
+    sys.stderr.flush()
+    return sys.stdin.readline().strip().lower() in ("y", "yes")

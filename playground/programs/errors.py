@@ -1,0 +1,19 @@
+"""What can go wrong with a program."""
+
+from __future__ import annotations
+
+from playground.core import NotEnabled
+
+
+class CannotRun(NotEnabled):
+    """The program cannot take this step, for example because its toolchain is missing."""
+
+
+class Fatal(Exception):
+    """A process has ended or must be stopped.  The text follows the name of its node."""
+
+
+def excerpt(text: str, length: int = 60) -> str:
+    """Return the start of a program's output, safe to print."""
+    shown = "".join(c if c.isprintable() else " " for c in text[:length])
+    return shown + "…" * (len(text) > length)

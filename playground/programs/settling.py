@@ -1,0 +1,120 @@
+"""The end of a test, as in Maelstrom: the faults stop, time passes, and every node is asked.
+
+This is what `finish` does for a program.  It adapts to the program, so a saved counterexample that
+ends in `finish` still makes sense after a fix.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from playground.core import Ask, Deliver, Fire, undeliverable
+from playground.core.choices import options
+from playground.programs.clients import Client, GiveUp
+from playground.programs.node import Alarm
+from playground.programs.process import SECOND
+from playground.programs.run import Run
+from playground.programs.services import SeqKv
+from playground.programs.workloads.base import Workload
+from playground.protocol import Pid
+
+PAUSES = (0, SECOND, 4 * SECOND, 5 * SECOND)
+"""Time before each attempt.  Maelstrom waits 10 seconds in all."""
+
+TIMEOUT = 5 * SECOND
+"""How long a client waits for an answer, as in Maelstrom."""
+
+STORM = 200
+"""Deliveries per node, beyond a backlog, after which traffic without timeouts is a storm."""
+
+MAX_STEPS = 20_000
+"""Steps after which a very chatty cluster is left unchecked."""
+
+
+class _Stop(Exception):
+    pass
+
+
+def settle(run: Run, workload: Workload) -> None:
+    """Continue a run without partitions to its end.  Raises Violated, and CannotStep."""
+    try:
+        _Settling(run, workload).settle()
+    except _Stop:
+        return
+
+
+class _Settling:
+    def __init__(self, run: Run, workload: Workload) -> None:
+        self._run, self._workload = run, workload
+        self._last_step = len(run.actions) + MAX_STEPS
+        self._stale = False  # seq-kv gives its next answer from as long ago as it may
+
+    def settle(self) -> None:
+        run = self._run
+        self._drain()
+        # A node that has received little is the most likely to lack something.
+        nodes = sorted(run.nodes, key=lambda node: node.past.length if node.past else 0)
+        clients = {client.node: client.pid for client in run.world.up(Client)}
+        unconfirmed = [clients[node.pid] for node in nodes if node.pid in clients]
+        for attempt, pause in enumerate(PAUSES, 1):
+            self._pass_time(pause)
+            for pid in list(unconfirmed):
+                if self._probe(pid):
+                    unconfirmed.remove(pid)
+                elif attempt == len(PAUSES) or not run.world.timers:
+                    run.apply(Ask(pid, GiveUp()))
+                    return
+                else:
+                    break
+            if not unconfirmed:
+                return
+
+    def _probe(self, pid: Pid) -> bool:
+        run, workload = self._run, self._workload
+        self._stale = True
+        run.apply(Ask(pid, workload.probe))
+        self._drain()
+        self._stale = False
+        self._pass_time(TIMEOUT, until=lambda: not run.client(pid).waiting)
+        ops = run.operations
+        last = ops[-1]
+        return workload.is_answered(last) and bool(last.error or workload.current(last, ops))
+
+    def _pass_time(self, span: int, until: Callable[[], bool] = lambda: False) -> None:
+        """Run all clocks at the same rate, delivering messages at once."""
+        run = self._run
+        began = {node.pid: node.clock for node in run.nodes}
+        while span and not until():
+            due = [
+                (node.deadline - began[node.pid], node.pid)
+                for node in run.nodes
+                if node.deadline is not None and (node.pid, Alarm()) in run.world.timers
+            ]
+            if not due or min(due)[0] > span:
+                return
+            run.apply(Fire(min(due)[1], Alarm()))
+            self._drain()
+
+    def _drain(self) -> None:
+        run = self._run
+        for _ in range(STORM * len(run.world.nodes) + 10 * len(run.in_flight)):
+            if len(run.actions) > self._last_step:
+                raise _Stop
+            if run.world.choosing:
+                self._choose()
+                continue
+            ready = (e for e in run.in_flight if undeliverable(run.world, e) is None)
+            if (envelope := next(ready, None)) is None:
+                return
+            run.apply(Deliver(envelope))
+        for client in run.world.up(Client)[:1]:
+            run.apply(Ask(client.pid, GiveUp(storm=True)))
+        raise _Stop
+
+    def _choose(self) -> None:
+        world = self._run.world
+        service = min(world.choosing)
+        answers = sorted((tuple(timer), timer) for pid, timer in options(world) if pid == service)
+        stale = self._stale and isinstance(world.nodes[service], SeqKv)
+        self._stale = False
+        self._run.apply(Fire(service, answers[-1 if stale else 0][1]))
