@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from playground.text.errors import BadInput
+from playground.text.errors import BadInput, Place
 
 FLAG = "--allow-programs"
 
@@ -19,21 +19,27 @@ FLAG = "--allow-programs"
 class NotAllowed(BadInput):
     """A file names a program that the user has not agreed to run."""
 
+    def at(self, place: Place) -> BadInput:
+        return self if self.place else NotAllowed(self.sentence, place)
+
 
 @dataclass
 class _Policy:
     paths: set[Path] = field(default_factory=set)
     everything: bool = False
     ask: Callable[[Path], bool] | None = None
+    advice: str = f"if you trust it, run the command again with {FLAG}"
 
 
 _policies = [_Policy()]
 
 
 @contextmanager
-def policy(everything: bool = False, ask: Callable[[Path], bool] | None = None) -> Iterator[None]:
+def policy(
+    everything: bool = False, ask: Callable[[Path], bool] | None = None, advice: str = ""
+) -> Iterator[None]:
     """Replace all earlier consent within this block.  Without arguments, nothing is allowed."""
-    _policies.append(_Policy(everything=everything, ask=ask))
+    _policies.append(_Policy(set(), everything, ask, advice or _Policy.advice))
     try:
         yield
     finally:
@@ -47,7 +53,9 @@ def allow(path: Path) -> None:
 
 def stop_asking() -> None:
     """Refuse instead of asking from now on, because the terminal is in use."""
-    _policies[-1].ask = None
+    if _policies[-1].ask is not None:
+        _policies[-1].ask = None
+        _policies[-1].advice = f"if you trust it, quit and run playground {FLAG}"
 
 
 def require(path: Path) -> None:
@@ -56,8 +64,5 @@ def require(path: Path) -> None:
     if current.everything or path in current.paths:
         return
     if current.ask is None or not current.ask(path):
-        raise NotAllowed(
-            f"refusing to start the program {path} without your consent; "
-            f"if you trust it, open or play this file with {FLAG}"
-        )
+        raise NotAllowed(f"refusing to start the program {path}; {current.advice}")
     current.paths.add(path)

@@ -222,6 +222,10 @@ class ProtocolFile:
             self._sibling(ending)
         return self
 
+    def program_hash(self) -> str:
+        """Return a hash of the source, if the nodes run an external program."""
+        return ""
+
     def _sibling(self, ending: str) -> ModuleType | None:
         return sibling(self.module, ending)
 

@@ -53,18 +53,17 @@ class ProgramFile(ProtocolFile):
     def place(self) -> str:
         return program_name(self.module.requests.name, self.module.program.path)
 
-    @property
-    def fingerprint(self) -> str:
+    def program_hash(self) -> str:
         return self.module.program.fingerprint
 
     @property
-    def events(self) -> Map[str, type[Event]]:  # type: ignore[override]
+    def events(self) -> Map[str, type[Event]]:
         """Includes the messages seen so far, each in its latest shape."""
         seen = {kind.__name__: kind for kind in self.module.program.kinds}
         return Map({**seen, **{event.__name__: event for event in self._all_events}})
 
     @property
-    def pictures(self) -> tuple[Picture, ...]:  # type: ignore[override]
+    def pictures(self) -> tuple[Picture, ...]:
         return self.module.requests.pictures
 
     def _sibling(self, ending: str) -> None:

@@ -115,6 +115,7 @@ class Scenario(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     solves: Annotated[str, msgspec.Meta(description="the challenge that this run attempts")] = ""
     recap: Annotated[str, msgspec.Meta(description="what happened before the start")] = ""
     exercise: list[Exercise] = []
+    program_hash: Annotated[str, msgspec.Meta(description="of a program's source when saved")] = ""
 
 
 class ScenarioFile(Record):

@@ -6,11 +6,13 @@ from typing import Annotated
 
 import typer
 
-from playground.catalog import comparisons, course, courses
+from playground.catalog import comparisons, course, courses, scenario, scenarios
 from playground.cli import names
 from playground.cli.out import emit, error, say
 from playground.cli.play import opened
+from playground.consent import NotAllowed
 from playground.text.errors import BadInput
+from playground.text.grammar import parse
 
 Files = Annotated[
     list[str],
@@ -29,6 +31,8 @@ def command(file: Files) -> int:
     for name in file:
         try:
             _validate(name)
+        except NotAllowed:
+            status = max(status, _without_program(name))
         except BadInput as bad:
             status = error(str(bad), 2)
         else:
@@ -51,6 +55,20 @@ def _validate(name: str) -> None:
     from playground.side_by_side.compare import SideBySide
 
     SideBySide(comparisons.find(name))
+
+
+def _without_program(name: str) -> int:
+    """Check what can be checked of a file without starting the program that it names."""
+    if scenarios.exists(name) and not comparisons.exists(name):
+        file = scenario.load(scenarios.find(name))
+        for number, step in enumerate(file.scenario.step):
+            for index, line in enumerate(step.do):
+                try:
+                    parse(line)
+                except BadInput as bad:
+                    return error(str(bad.at(file.place("step", number, "do", index))), 2)
+    say(f"{name}: fine in form; its names are not checked, as check never starts a program")
+    return 0
 
 
 def schema() -> None:

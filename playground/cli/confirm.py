@@ -20,10 +20,13 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
     """Raises BadInput if the flag is given to a command that never starts programs."""
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command, flagged = first if first in COMMANDS else "open", consent.FLAG in arguments
-    if flagged and command not in MAY_START:
-        raise BadInput(f"{command} never starts a program; leave out {consent.FLAG}")
-    if command not in MAY_START or "TEXTUAL_DRIVER" in os.environ:  # a visitor of `serve`
-        return consent.policy()
+    if command not in MAY_START:
+        never = f"{command} never starts a program"
+        if flagged:
+            raise BadInput(f"{never}; leave out {consent.FLAG}")
+        return consent.policy(advice=f"{never}, but play and fuzz do")
+    if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
+        return consent.policy(advice="a session in a browser never starts one")
     return consent.policy(flagged, _ask)
 
 

@@ -129,7 +129,7 @@ class Client(Role):
         if not isinstance(message, JsonMessage):
             return
         reply = body_of(message)
-        number = reply.get("in_reply_to")
+        number: Any = reply.get("in_reply_to")
         if not is_integer(number):
             self._complain(src, message, 'has no integer "in_reply_to"')
         elif number in self.pending:

@@ -15,6 +15,9 @@ from playground.protocol.display import Pane, describe, label_as
 IDLE = 30 * SECOND
 """A node that has been silent for this long has no timers until it receives something."""
 
+UNIT = SECOND // 10
+"""One unit of the live schedule's nominal time."""
+
 NEVER = 10**9
 """The nominal duration of Wake, which keeps the live schedule from firing it."""
 
@@ -170,8 +173,7 @@ class Node(Role):
             self.cancel_timer(Alarm())
             self.cancel_timer(Wake())
         else:
-            # In the live schedule, 10 units of nominal time are about a second.
-            self.set_timer(Alarm(), after=max(Instant(self.deadline - self.clock, 100_000), 1))
+            self.set_timer(Alarm(), after=Instant(max(self.deadline - self.clock, UNIT), UNIT))
             self.set_timer(Wake(), after=NEVER)
 
     def _fail(self, how: str) -> None:

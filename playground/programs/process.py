@@ -236,15 +236,16 @@ class VirtualProcess(Process):
             limit += WAKE_LIMIT
         elif self._deadline - self._clock < POLLING:
             limit = self._clock + POLLING_SLICE
-        watch = _Watch(self._child.pid)  # timers of a microsecond are an endless loop, too
-        while self._deadline is not None and self._deadline <= limit:
+        watch = _Watch(self._child.pid)  # a program may compute a lot at every deadline
+        while (deadline := self._deadline_until(limit)) is not None:
             if self._unsent:
                 self._write()
-            self._run_until(max(self._deadline, self._clock + DELIVERY))
-            if b"\n" in self._output:
+            self._run_until(max(deadline, self._clock + DELIVERY))
+            if b"\n" in self._output or watch.is_spent():
                 return
-            if watch.is_spent():
-                return
+
+    def _deadline_until(self, limit: int) -> int | None:
+        return self._deadline if self._deadline is not None and self._deadline <= limit else None
 
     def _run_until(self, time: int) -> None:
         self._clock = time

@@ -294,7 +294,9 @@ class Playback:
 
     def warnings(self) -> list[str]:
         """Describe the bugs other than the violations that the scenario expects."""
-        return further_violations(self.session, self._tables)
+        edited = self.scenario.program_hash not in ("", self.session.protocol.program_hash())
+        notes = ["the program has been edited since this scenario was saved"] * edited
+        return [*further_violations(self.session, self._tables), *notes]
 
     @property
     def _tables(self) -> list[dict[str, Any]]:

@@ -81,6 +81,7 @@ def _scenario(
         model=assumptions_of(world.rules.model),
         step=_steps(lines, told, session.ends()),
         end=end,
+        program_hash=session.protocol.program_hash(),
     )
 
 

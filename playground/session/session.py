@@ -8,8 +8,10 @@ from contextlib import suppress
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
+from playground.catalog.program_names import is_program
 from playground.core import (
     Action,
+    Ask,
     CannotStep,
     Crash,
     Deliver,
@@ -368,6 +370,8 @@ class Session:
             case "random":
                 return RandomSchedule(run.seed or 0)
             case "bivalent":
+                if is_program(self.protocol.name):
+                    raise BadInput("a program is too slow for the bivalent schedule; use run live")
                 return BivalentSchedule()
         return FairSchedule()
 
@@ -401,8 +405,9 @@ class Session:
 
     def _session_action(self, action: Action) -> SessionAction:
         """A session delivers the oldest of equal messages."""
-        if not isinstance(action, Deliver):
+        if isinstance(action, Ask | Fire):
             return action
+        assert isinstance(action, Deliver)
         keys = (key for key, f in self.state.flights.items() if f.envelope == action.envelope)
         return MessageAction("deliver", min(keys))
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Any
 
+from playground.catalog.program_names import is_program
 from playground.catalog.scenario import Scenario
 from playground.core import (
     Action,
@@ -157,6 +158,7 @@ def hunt(
     Raises BadInput for an unknown property, a negative bound, a nondeterministic handler or an
     exception in a property, and FailingRun for an exception in a handler.
     """
+    _refuse_programs(session)
     properties = _properties(session, quarry)
     if quarry.properties and all(p.kind == "eventually" for p in properties):
         _refuse_for_goals(quarry)
@@ -181,6 +183,7 @@ def way_to(
     """Search for the shortest path to a state in which `goal` holds. If a complete search finds
     none, the goal is unreachable within the bounds.
     """
+    _refuse_programs(session)
     never = Property(
         name=f"never {goal.name}",
         kind="always",
@@ -199,6 +202,7 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     The search allows one timeout, because a retry can change the outcome, as well as each of `asks`
     and any message from a Byzantine node. Raises BadInput.
     """
+    _refuse_programs(session)
     extra: list[Action] = [ask for ask in asks if ask.pid not in session.world.corrupt]
     known = not session.world.corrupt or offers(session)
     if session.world.corrupt and known:
@@ -214,6 +218,11 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
         return found._replace(complete=found.complete and known)
     except (SearchError, HandlerFailed) as error:
         raise BadInput(f"{session.protocol.name}: {error}") from error
+
+
+def _refuse_programs(session: Session) -> None:
+    if is_program(session.protocol.name):
+        raise BadInput("a program is too slow for an exhaustive search; use fuzz")
 
 
 def _properties(session: Session, quarry: SearchOptions) -> tuple[Property, ...]:

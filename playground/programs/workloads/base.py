@@ -10,13 +10,13 @@ from typing import Any
 
 from playground.programs.clients import Operation, Request, history, operations
 from playground.protocol import Clash, Property, System, Verdict
-from playground.protocol.model import TRUST
+from playground.protocol.model import TRUST, Assumption
 from playground.protocol.pictures import Picture
 from playground.values import text
 
 History = Sequence[Operation]
 
-NEEDS = TRUST | {"crash bound"}
+NEEDS = frozenset[Assumption]({*TRUST, "crash bound"})
 """Programs have no disk, so no property is expected to survive a crash that the model excludes."""
 
 

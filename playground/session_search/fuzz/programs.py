@@ -79,7 +79,7 @@ class _Campaign:
     def run(self) -> FuzzResult:
         failure = self._search()
         effort, seconds = self._effort, self._seconds
-        finding = failure and self._confirmed(*self._shrunk(failure))
+        finding = self._confirmed(*self._shrunk(failure)) if failure else None
         model, fuzzer = self._start.world.rules.model, self._fuzzer
         faults = {
             "delays": True,
@@ -100,7 +100,7 @@ class _Campaign:
             checked=tuple(p.name for p in self._properties),
             workload_goals=(),
             complaints=tuple(
-                f"None of the {count:,} {kind} requests succeeded, which Maelstrom counts as a failure."
+                f"None of the {count:,} {kind} requests succeeded; Maelstrom would fail this."
                 for kind, count in fuzzer.requested.items()
                 if count >= ENOUGH and not fuzzer.answered[kind]
             ),

@@ -240,7 +240,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
         items.append(Item(line(("last output ", "dim"), f"{told.output} at step {told.step}")))
     command = f"crash {pid}" if view.up else f"recover {pid}"
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
-    if log := getattr(view.node, "__log__", list)():
+    if log := getattr(view.node, "__log__", list[str])():
         items.append(Item(line(("log, newest first", "strong"))))
         items += [Item(line(visible(entry[:1000]))) for entry in reversed(log)]
     return items
