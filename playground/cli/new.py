@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import keyword
 import re
+import shutil
 import sys
 from collections.abc import Mapping
 from importlib.machinery import PathFinder
@@ -16,9 +17,10 @@ from playground.cli import names
 from playground.cli.out import say
 from playground.text.errors import BadInput, unknown
 
-KINDS = ("protocol", "scenario")
+KINDS = ("protocol", "scenario", "programs")
 DEFAULT = "consensus/paxos"
 SCAFFOLD = Path(__file__).parent / "scaffold"
+PROGRAMS = Path(__file__).parents[1] / "programs" / "examples"
 
 
 def kinds(incomplete: str) -> list[str]:
@@ -28,7 +30,9 @@ def kinds(incomplete: str) -> list[str]:
 def command(
     kind: Annotated[
         str,
-        typer.Argument(metavar="KIND", help="protocol or scenario.", autocompletion=kinds),
+        typer.Argument(
+            metavar="KIND", help="protocol, scenario or programs.", autocompletion=kinds
+        ),
     ],
     name: Annotated[
         str, typer.Argument(metavar="NAME", help="Name of the files, with or without a folder.")
@@ -46,8 +50,11 @@ def command(
     """Create a working protocol with its tests, or a working scenario, from a template."""
     if kind not in KINDS:
         raise BadInput(unknown("template", kind, KINDS))
-    if kind == "protocol" and of != DEFAULT:
+    if kind != "scenario" and of != DEFAULT:
         raise BadInput("--of is for scenarios only")
+    if kind == "programs":
+        _copy_programs(Path(name))
+        return
     path = _path(name, ".py" if kind == "protocol" else ".toml")
     if kind == "protocol":
         _write(_protocol(path))
@@ -61,6 +68,18 @@ def command(
         say(f"Created {path}, a scenario of {of}. Try these:")
         say(f"playground play {_typed(path)}", indent=2)
         say(f"playground {_typed(path)}", indent=2)
+
+
+def _copy_programs(folder: Path) -> None:
+    if folder.exists():
+        raise BadInput(f"{folder} already exists; name a new folder")
+    try:
+        shutil.copytree(PROGRAMS, folder, ignore=shutil.ignore_patterns("__*"))
+    except OSError as error:
+        raise BadInput(f"{folder} can't be written: {error.strerror}") from None
+    say(f"Created {folder}, with example programs for Maelstrom's workloads. Try these:")
+    say(f"playground node {folder / 'broadcast.py'} --workload broadcast", indent=2)
+    say(f"playground fuzz {folder / 'broadcast_no_retry.py'} --workload broadcast", indent=2)
 
 
 def _path(name: str, ending: str) -> Path:

@@ -17,6 +17,7 @@ from playground.core import (
     Deliver,
     Elapse,
     Envelope,
+    Fire,
     Heal,
     Recover,
     Tick,

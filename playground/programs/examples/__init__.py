@@ -1,0 +1,1 @@
+"""Example programs.  Each is a script; `playground new programs` copies them."""
