@@ -47,7 +47,7 @@ def command(
         ),
     ] = DEFAULT,
 ) -> None:
-    """Create a working protocol with its tests, or a working scenario, from a template."""
+    """Create a protocol with its tests, a scenario, or a folder of example Maelstrom programs."""
     if kind not in KINDS:
         raise BadInput(unknown("template", kind, KINDS))
     if kind != "scenario" and of != DEFAULT:

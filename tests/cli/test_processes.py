@@ -180,7 +180,7 @@ def test_a_picture_is_utf_8_whatever_the_terminal_is() -> None:
         ("playground grade --challenge al", {"alone_at_dawn"}),
         ("playground simulate paxos --schedule ", {"fifo", "live", "random", "rounds"}),
         ("playground export px_duel --to s", {"svg", "shiviz"}),
-        ("playground new ", {"protocol", "scenario"}),
+        ("playground new ", {"protocol", "scenario", "programs"}),
         ("playground check ./play", {"./playground/"}),
     ],
 )
