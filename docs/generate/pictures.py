@@ -100,7 +100,7 @@ PICTURES = (
 )  # fmt: skip
 
 
-async def take(picture: Picture) -> str:
+async def set_height(picture: Picture) -> str:
     """Return a screenshot as self-contained SVG."""
     with TemporaryDirectory() as folder, opened(picture.scenario, Path(folder)) as app:
         app.animation_level = "none"
@@ -148,7 +148,7 @@ _COLUMN = 12.2
 
 def main() -> None:
     for picture in PICTURES:
-        svg = asyncio.run(take(picture))
+        svg = asyncio.run(set_height(picture))
         picture.path.write_text(svg, encoding="utf-8")
 
 

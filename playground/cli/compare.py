@@ -180,7 +180,7 @@ def _row(row: ComparisonRow) -> dict[str, Any]:
         "lanes": {
             name: {
                 "goals": dict(view.goals),
-                "told": dict(view.told),
+                "told": dict(view.outputs),
                 "waiting": list(view.partition_status.waiting),
                 "served": [asdict(status) for status in view.partition_status.totals],
                 "agreed": view.partition_status.agreed,

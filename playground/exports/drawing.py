@@ -17,7 +17,7 @@ from playground.text.styled_text import Line, clip, plain, visible, width
 from playground.views.canvas import Lanes, crash_sign
 from playground.views.diagram import DiagramStep, StepLog, diagram_line, note_of
 from playground.views.picture_export import captioned
-from playground.views.view import say
+from playground.views.view import event_text
 
 PITCH, ROW, LEFT, TOP = 130, 30, 70, 60
 """The spacing of lanes and rows, and the position of the first of each, in pixels."""
@@ -298,7 +298,7 @@ def _mark(moment: DiagramStep) -> tuple[Pid | None, str]:
         case "hold" | "release":
             return event.src, f"{event.action} {event.id or ''}"
         case "ask" | "fire" | "choose" if event.what:
-            return event.pid, say(event.what)
+            return event.pid, event_text(event.what)
         case "crash" | "recover" | "corrupt" | "suspect" | "trust" | "leader" | "clock":
             return event.pid, event.action
     return None, ""

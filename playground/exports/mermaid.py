@@ -18,7 +18,7 @@ from playground.session.events import StepRecord
 from playground.session.session import Session
 from playground.text.styled_text import visible
 from playground.views.diagram import StepLog
-from playground.views.view import say
+from playground.views.view import event_text
 
 _KEYWORDS = re.compile(
     "accDescr|accTitle|activate|actor|alt|and|autonumber|box|break|create|critical|deactivate|destroy|"
@@ -50,12 +50,12 @@ def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     src, dst = names.get(event.src or ""), names.get(event.dst or "")
     if event.action in ("deliver", "drop") and event.what is not None:
         arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
-        yield f"{src}{arrow}{dst}: {_escaped(f'{event.id} {say(event.what)}{note}')}"
+        yield f"{src}{arrow}{dst}: {_escaped(f'{event.id} {event_text(event.what)}{note}')}"
     else:
         over = names.get(event.pid or "", src or all_nodes)
         yield f"Note over {over}: {_escaped(event.command + note)}"
     for pid, told in event.told:
-        yield f"Note over {names[pid]}: {_escaped(say(told))}"
+        yield f"Note over {names[pid]}: {_escaped(event_text(told))}"
     for name, why in event.broken:
         yield f"Note over {all_nodes}: {_escaped(f'{name} is violated: {why}')}"
 

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field, replace
 from typing import Any, get_args, get_origin
 
 from playground.core import Envelope
+from playground.forms.forgeries import called, offered
 from playground.forms.form import Form, Unfinished, Values, choice, several, split
-from playground.forms.lies import called, offered
-from playground.forms.message_forms import hearers, kinds
+from playground.forms.message_forms import kinds, receivers_of
 from playground.forms.traitor_options import (
     BY_HAND,
     NOTHING,
@@ -38,23 +38,23 @@ LOOKED = 100
 """The number of past steps to scan for sent and delivered messages."""
 
 
-Said = dict[Pid, list[str]]
+Texts = dict[Pid, list[str]]
 
 
 @dataclass(frozen=True)
 class Console(Form):
     """The form that controls Byzantine nodes.
 
-    traitors  the nodes that it controls
-    options   the options for each receiver
-    told      the messages of this kind already delivered to receivers that have more in flight
-    signed    the values signed by correct nodes that a message of this kind can carry
+    traitors   the nodes that it controls
+    options    the options for each receiver
+    delivered  the messages of this kind already delivered to receivers that have more in flight
+    signed     the values signed by correct nodes that a message of this kind can carry
     """
 
     traitors: tuple[Pid, ...] = ()
     options: dict[Pid, Options] = field(default_factory=dict)
-    told: Said = field(default_factory=dict)
-    signed: Said = field(default_factory=dict)
+    delivered: Texts = field(default_factory=dict)
+    signed: Texts = field(default_factory=dict)
 
 
 def console(session: Session, values: Values, like: Envelope | None = None) -> Console:
@@ -73,9 +73,9 @@ def console(session: Session, values: Values, like: Envelope | None = None) -> C
     sorts = _kinds(session, moment.state, traitors, like)
     kind = choice("kind", "message", list(sorts), values, steers=True)
     found: dict[Pid, Options] = {}
-    told, signed = Said(), Said()
+    delivered, signed = Texts(), Texts()
     if traitors and (sort := sorts.get(kind.value)):
-        found, told = _offers(session, moment.state, traitors, sort, like)
+        found, delivered = _offers(session, moment.state, traitors, sort, like)
         signed = _reusable(session, traitors, sort)
     about = " ".join((src.value, follows.value, kind.value))  # the choices depend on these
     keys = {dst: f"to {dst}: {about}" for dst in found}
@@ -91,7 +91,7 @@ def console(session: Session, values: Values, like: Envelope | None = None) -> C
 
     fields = (*rows, follows, *([kind] if len(sorts) > 1 else []), src)
     title = f"traitor {src.value} sends" if len(traitors) < 2 else "the traitors send"
-    return Console(title, fields, spell_all, traitors, found, told, signed)
+    return Console(title, fields, spell_all, traitors, found, delivered, signed)
 
 
 def _offers(
@@ -100,7 +100,7 @@ def _offers(
     traitors: Sequence[Pid],
     kind: type[Message],
     like: Envelope | None,
-) -> tuple[dict[Pid, Options], Said]:
+) -> tuple[dict[Pid, Options], Texts]:
     """Return the options for each receiver, and the messages already delivered to those with more
     in flight.
 
@@ -109,13 +109,13 @@ def _offers(
     step = session.state.step
     past = [*session.past(range(max(1, step - LOOKED + 1), step + 1))]
     sent = [flight for event in past for flight in event.sent]
-    found, told = dict[Pid, Options](), _told(past, traitors, kind)
-    for dst in [pid for pid in hearers(session, kind) if pid not in traitors]:
+    found, delivered = dict[Pid, Options](), _delivered(past, traitors, kind)
+    for dst in [pid for pid in receivers_of(session, kind) if pid not in traitors]:
         own = options(session, state, traitors, dst, kind, like)
-        if NOTHING in own and own[NOTHING] == Option() and dst in told:
-            own = {f"sent {told.pop(dst)[-1]}": own.pop(NOTHING), **own}
+        if NOTHING in own and own[NOTHING] == Option() and dst in delivered:
+            own = {f"sent {delivered.pop(dst)[-1]}": own.pop(NOTHING), **own}
         found[dst] = own | replays(session, state, dst, kind, sent)
-    return found, told
+    return found, delivered
 
 
 def notes(session: Session, form: Form, values: Values) -> list[Line]:
@@ -131,9 +131,9 @@ def notes(session: Session, form: Form, values: Values) -> list[Line]:
         if chosen.effect:
             alike.setdefault(chosen.effect, []).append(row.name)
     lines += [line((f"{', '.join(dsts)}  ", "name"), does) for does, dsts in alike.items()]
-    for about, said in ("sent so far", form.told), ("can reuse", form.signed):
-        each = (f"{pid}: {', '.join(what[-SHOWN:])}" for pid, what in said.items())
-        lines += [line((f"{about}  ", "dim"), "   ".join(each))] if said else []
+    for about, texts in ("sent so far", form.delivered), ("can reuse", form.signed):
+        each = (f"{pid}: {', '.join(what[-SHOWN:])}" for pid, what in texts.items())
+        lines += [line((f"{about}  ", "dim"), "   ".join(each))] if texts else []
     return lines
 
 
@@ -145,22 +145,22 @@ def described(strategy: type[Role]) -> str:
 SILENT = "Stops sending messages."
 
 
-def _reusable(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Said:
+def _reusable(session: Session, traitors: Sequence[Pid], kind: type[Message]) -> Texts:
     sorts = [sort for sort in types_in(kind) if Signed in (sort, get_origin(sort))]
     bodies = [part for sort in sorts for part in get_args(sort) or (Any,)]
-    found = Said()
+    found = Texts()
     for proof in naturally(session.world.spoken):
         if proof.by not in traitors and any(fits(proof.body, body) for body in bodies):
             found.setdefault(proof.by, []).append(brief(proof).removesuffix(f", signed {proof.by}"))
     return found
 
 
-def _told(past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]) -> Said:
+def _delivered(past: Iterable[StepRecord], traitors: Sequence[Pid], kind: type[Message]) -> Texts:
     """Return the traitors' messages of this kind that each node has received."""
-    heard = [e for event in past if event.action == "deliver" and (e := event.envelope)]
-    heard = [e for e in heard if e.src in traitors and type(e.message) is kind]
-    names, found = called([*dict.fromkeys(e.message for e in heard)]), Said()
-    for e in heard:
+    arrived = [e for event in past if event.action == "deliver" and (e := event.envelope)]
+    arrived = [e for e in arrived if e.src in traitors and type(e.message) is kind]
+    names, found = called([*dict.fromkeys(e.message for e in arrived)]), Texts()
+    for e in arrived:
         found.setdefault(e.dst, []).append(names[e.message])
     return found
 

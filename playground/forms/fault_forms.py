@@ -45,8 +45,8 @@ def crash(session: Session, values: Values) -> Form:
         raise BadInput("all nodes are already down")
     pid = choice("pid", "node", up, values, steers=True)
     step = "its last step" if session.just_ran(pid.value) else "its next step"
-    wanted = f"blank: now; 1: after the first effect of {step}"
-    after = free("after", "after", values.get("after", ""), wanted, _number_or_blank)
+    hint = f"blank: now; 1: after the first effect of {step}"
+    after = free("after", "after", values.get("after", ""), hint, _number_or_blank)
 
     def spell(v: Values) -> str:
         effects = v.get("after", "").strip()
@@ -111,8 +111,8 @@ def clock(session: Session, values: Values) -> Form:
         raise BadInput(f"this model has no clocks: timing is {session.world.rules.model.timing}")
     pid = choice("pid", "node", ["*", *map(name_text, session.world.rules.pids)], values)
     how = choice("how", "set its", ["rate", "offset", RIGHT], values, steers=True)
-    told = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"
-    amount = free("by", "to", values.get("by", "0.5"), told, _amount)
+    hint = "1 is normal, 0.5 half speed" if how.value == "rate" else "2 is forward, -2 is back"
+    amount = free("by", "to", values.get("by", "0.5"), hint, _amount)
 
     def spell(v: Values) -> str:
         change = v.get("how", "")
@@ -168,26 +168,26 @@ def goto(session: Session, values: Values) -> Form:
     """Build the form that goes to a step or a bookmark."""
     history = session.history
     marks = ", ".join(history.bookmarks)
-    wanted = f"a step, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
-    wanted += ", or b1.7: a branch and a step" if len(history.branches) > 1 else ""
+    hint = f"a step, 0 to {history.branch.tip}" + (f", or a bookmark: {marks}" if marks else "")
+    hint += ", or b1.7: a branch and a step" if len(history.branches) > 1 else ""
 
     def check(where: str) -> None:
         session.moment(where.strip())
 
-    field = free("where", "go to", values.get("where", "0"), wanted, check)
+    field = free("where", "go to", values.get("where", "0"), hint, check)
     return Form("go to a step", (field,), lambda v: f"goto {v.get('where', '').strip()}")
 
 
 def changed(session: Session, values: Values) -> Form:
     """Build the form that compares the states at two steps."""
-    wanted = "a step, a bookmark, b2 or b2.7"
+    hint = "a step, a bookmark, b2 or b2.7"
 
     def check(where: str) -> None:
         session.moment(where.strip())
 
-    since = free("since", "since", values.get("since", "0"), wanted, check)
+    since = free("since", "since", values.get("since", "0"), hint, check)
     now = str(session.history.step)
-    until = free("until", "until", values.get("until", now), wanted, check)
+    until = free("until", "until", values.get("until", now), hint, check)
 
     def spell(v: Values) -> str:
         return f"changed {v.get('since', '').strip()} {v.get('until', '').strip()}"

@@ -37,7 +37,7 @@ class FormField:
     key      the key of its value
     name     its name on the screen
     value    its initial value; multiple choices are separated by commas
-    wanted   a hint that describes valid values
+    hint     a description of the valid values
     choices  the values to choose from; () for free text
     many     whether several choices may be selected
     steers   whether other fields depend on it
@@ -49,7 +49,7 @@ class FormField:
     key: str
     name: str
     value: str = ""
-    wanted: str = ""
+    hint: str = ""
     choices: tuple[str, ...] = ()
     many: bool = False
     steers: bool = False
@@ -131,9 +131,9 @@ def several(
 
 
 def free(
-    key: str, name: str, value: str, wanted: str, check: Callable[[str], object] = str
+    key: str, name: str, value: str, hint: str, check: Callable[[str], object] = str
 ) -> FormField:
-    return FormField(key, name, value, wanted, check=check)
+    return FormField(key, name, value, hint, check=check)
 
 
 def typed(
@@ -205,7 +205,7 @@ def event_fields(
     found = []
     for name, hint in fields_of(kind).items():
         key = f"field.{name}"
-        recent = tuple(_said(session, name, hint))
+        recent = tuple(_recent_values(session, name, hint))
         start = recent[0] if Signed in (hint, get_origin(hint)) and recent else example(hint, pids)
         copied = text(getattr(like, name)) if like is not None else start
         value = values.get(key, copied)
@@ -214,7 +214,7 @@ def event_fields(
     return found
 
 
-def _said(session: Session, name: str, kind: Any) -> Iterator[str]:
+def _recent_values(session: Session, name: str, kind: Any) -> Iterator[str]:
     """Yield the values of a field in messages in flight and in nodes.
 
     For a signed field, also yield every value signed so far, since any node can replay those.
@@ -222,9 +222,9 @@ def _said(session: Session, name: str, kind: Any) -> Iterator[str]:
     flights = sorted(session.state.flights.values(), key=lambda f: -f.key)[:LOOKED]
     messages = [f.envelope.message for f in flights if name in f.envelope.message.names()]
     nodes = [node for node in session.world.nodes.values() if name in node.variables()]
-    said = [getattr(holder, name) for holder in (*messages, *nodes)]
-    said += naturally(session.world.spoken) if Signed in (kind, get_origin(kind)) else []
-    values = dict.fromkeys(map(text, said))
+    seen = [getattr(holder, name) for holder in (*messages, *nodes)]
+    seen += naturally(session.world.spoken) if Signed in (kind, get_origin(kind)) else []
+    values = dict.fromkeys(map(text, seen))
     yield from (value for value in values if _fits(value, kind, session))
 
 

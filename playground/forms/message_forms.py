@@ -59,7 +59,7 @@ def forge(session: Session, values: Values, like: Envelope | None = None) -> For
     return Form("forge a message", (kind, src_field, to, *own), spell)
 
 
-def hearers(session: Session, kind: type[Event] | None) -> list[Pid]:
+def receivers_of(session: Session, kind: type[Event] | None) -> list[Pid]:
     """Return the nodes that handle this kind of message, directly or in a layer."""
     nodes = session.world.nodes
     return [
@@ -76,19 +76,19 @@ def _ends(
 
     If `meant`, the form copies a message and keeps its receiver.
     """
-    hear = hearers(session, kind)
+    receivers = receivers_of(session, kind)
     src, dsts = values.get("src", ""), split(values.get("dst", ""))
-    aimed = meant or not hear
-    if not src or not (aimed or set(hear) - {src}):
-        src = _speaker(session, hear)
-    others = [pid for pid in hear if pid != src] or [session.world.rules.pids[-1]]
-    return src, dsts if dsts and (aimed or set(dsts) & set(hear)) else others[-1:]
+    aimed = meant or not receivers
+    if not src or not (aimed or set(receivers) - {src}):
+        src = _default_sender(session, receivers)
+    others = [pid for pid in receivers if pid != src] or [session.world.rules.pids[-1]]
+    return src, dsts if dsts and (aimed or set(dsts) & set(receivers)) else others[-1:]
 
 
-def _speaker(session: Session, hear: Sequence[Pid]) -> Pid:
+def _default_sender(session: Session, receivers: Sequence[Pid]) -> Pid:
     """Return a default sender for these receivers, preferring a Byzantine node."""
     pids, corrupt = session.world.rules.pids, session.world.corrupt
-    able = [pid for pid in pids if any(other != pid for other in hear)] or list(pids)
+    able = [pid for pid in pids if any(other != pid for other in receivers)] or list(pids)
     return next((pid for pid in able if pid in corrupt), able[0])
 
 

@@ -48,10 +48,10 @@ def search_form(session: Session, values: Values) -> Form:
     limits = [_limit(name, spelled(bounds[name]), values) for name in BOUNDS if name in bounds]
 
     def spell(v: Values) -> str:
-        said = v.get("what", what.value).strip()
-        wanted = {n: limit(n, v.get(f"limit.{n}", spelled(b))) for n, b in bounds.items()}
-        given = Map((n, b) for n, b in wanted.items() if b != bounds[n])
-        aim = SearchRequest(verb, "" if said == ANY else said, given)
+        target = v.get("what", what.value).strip()
+        limits = {n: limit(n, v.get(f"limit.{n}", spelled(b))) for n, b in bounds.items()}
+        given = Map((n, b) for n, b in limits.items() if b != bounds[n])
+        aim = SearchRequest(verb, "" if target == ANY else target, given)
         return str(read(session, str(aim)))
 
     return Form("search from here", (kind, what, *limits), spell)

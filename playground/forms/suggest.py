@@ -21,7 +21,7 @@ from playground.text.errors import BadInput
 from playground.text.grammar import WORDS
 from playground.text.notation import ANYBODY, link_text, name_text
 from playground.values import naturally
-from playground.views.view import say
+from playground.views.view import event_text
 
 SHOWN = 200
 """The maximum number of messages in flight to suggest."""
@@ -33,7 +33,7 @@ def possible(session: Session) -> Iterator[tuple[str, str]]:
     flights = state.in_flight()[:SHOWN]
     for flight in flights:
         if why_not(state, flight) is None:
-            yield f"deliver {flight.name}", f"{say(flight.envelope.message)} {_link(flight)}"
+            yield f"deliver {flight.name}", f"{event_text(flight.envelope.message)} {_link(flight)}"
     for pid, timer in naturally(state.world.timers):
         fire = Fire(pid, timer)
         yield spell(state, fire), "choose this option" if is_choice(fire) else "fire this timer"
@@ -44,7 +44,7 @@ def possible(session: Session) -> Iterator[tuple[str, str]]:
         else:
             yield f"crash {name_text(pid)}", "the node loses its volatile state"
     for flight in flights:
-        about = f"{say(flight.envelope.message)} {_link(flight)}"
+        about = f"{event_text(flight.envelope.message)} {_link(flight)}"
         for verb in ("drop", "duplicate", "release" if flight.held else "hold"):
             yield f"{verb} {flight.name}", about
     if state.world.cuts:

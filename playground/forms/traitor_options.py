@@ -8,7 +8,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from playground.core import CannotStep, Envelope, Forge, Tick
-from playground.forms.lies import called, lies
+from playground.forms.forgeries import called, forgeries
 from playground.protocol import Message, Pid, Role
 from playground.protocol.crypto import seal
 from playground.session.events import spell
@@ -19,7 +19,7 @@ from playground.text.commands import CorruptCommand, ReplayCommand
 from playground.text.errors import BadInput
 from playground.text.notation import snake
 from playground.views.preview import Preview, arrival
-from playground.views.view import say
+from playground.views.view import event_text
 
 NOTHING, NO_MORE, LATER, NOW = "nothing", "nothing more", "later", "now"
 """The options other than sending a different message."""
@@ -100,24 +100,24 @@ def _options(
     """Return one traitor's options for one receiver."""
     flights = [f for f in state.in_flight() if (f.envelope.src, f.envelope.dst) == (src, dst)]
     flight = _meant([f for f in flights if type(f.envelope.message) is kind], like)
-    said = flight.envelope.message if flight else None
-    found = lies(session, state, src, dst, kind, said)
-    names = called([*([said] if said else []), *(lie.message for lie in found)])
-    told: Options = {}
-    for lie in found:
-        m = lie.message
+    original = flight.envelope.message if flight else None
+    found = forgeries(session, state, src, dst, kind, original)
+    names = called([*([original] if original else []), *(forgery.message for forgery in found)])
+    altered: Options = {}
+    for forgery in found:
+        m = forgery.message
         action = EditInFlight(flight.key, m) if flight else Forge(Envelope(src, dst, m))
-        told[names[m]] = Option((spell(state, action),), _effect(lie.heard))
+        altered[names[m]] = Option((spell(state, action),), _effect(forgery.reaction))
     silent = str(CorruptCommand(src, "silent", to=(dst,)))
     no_more = Option((*(f"drop {f.name}" for f in flights), silent))
-    if flight is None or said is None:
+    if flight is None or original is None:
         if dst in state.world.nodes[src]._ignores:
-            return {NO_MORE: Option(), **told}
-        return {NOTHING: Option(), **told, NO_MORE: no_more}
+            return {NO_MORE: Option(), **altered}
+        return {NOTHING: Option(), **altered, NO_MORE: no_more}
     time = {NOW: Option((f"release {flight.name}",))} if flight.held else {}
     time = time or {LATER: Option((f"hold {flight.name}",))}
     drop = Option((f"drop {flight.name}",))
-    return {names[said]: Option(), **told, NOTHING: drop, NO_MORE: no_more, **time}
+    return {names[original]: Option(), **altered, NOTHING: drop, NO_MORE: no_more, **time}
 
 
 def replays(
@@ -139,29 +139,32 @@ def _replays(
         if type(m) is kind and news and seal(m, src, auth):
             known.add((src, m))
             with suppress(BadInput):
-                _, heard = arrival(session, state, Forge(Envelope(src, dst, m)))
-                if not heard.idle:
+                _, reaction = arrival(session, state, Forge(Envelope(src, dst, m)))
+                if not reaction.idle:
                     line = str(ReplayCommand(flight.name, dst))
-                    yield f"{src}'s {flight.name}", Option((line,), f"{say(m)} {_effect(heard)}")
+                    yield (
+                        f"{src}'s {flight.name}",
+                        Option((line,), f"{event_text(m)} {_effect(reaction)}"),
+                    )
 
 
-def _effect(heard: Preview) -> str:
+def _effect(reaction: Preview) -> str:
     """Describe the receiver's reaction: a violation, its reply, or its change of state."""
-    if heard.idle:
-        why = next(iter((*heard.alarms, *heard.effects)), "never receives it")
-        return f"✗ rejects it: {heard.refused}" if heard.refused else f"✗ {why}"
-    answers = (effect for effect in heard.effects if effect.startswith("sends "))
-    return f"→ {[*heard.alarms, *answers, *heard.effects][0]}"
+    if reaction.idle:
+        why = next(iter((*reaction.alarms, *reaction.effects)), "never receives it")
+        return f"✗ rejects it: {reaction.refused}" if reaction.refused else f"✗ {why}"
+    answers = (effect for effect in reaction.effects if effect.startswith("sends "))
+    return f"→ {[*reaction.alarms, *answers, *reaction.effects][0]}"
 
 
 def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFlightMessage | None:
     """Return the oldest of the messages that are most similar to `like`."""
 
     def alike(flight: InFlightMessage) -> int:
-        said, meant = flight.envelope.message, like.message if like else None
-        if type(said) is not type(meant):
+        original, meant = flight.envelope.message, like.message if like else None
+        if type(original) is not type(meant):
             return 0
-        return sum(getattr(said, name) == getattr(meant, name) for name in said.names())
+        return sum(getattr(original, name) == getattr(meant, name) for name in original.names())
 
     return max(flights, key=alike, default=None)
 
@@ -173,8 +176,8 @@ def _together(options: Sequence[Options]) -> Options:
         if option.lines and not option.effect.startswith("✗"):
             before = found.get(name, Option())
             found[name] = Option(before.lines + option.lines, before.effect or option.effect)
-    said = {next(iter(own)) for own in options} - {NOTHING} or {NOTHING}
-    as_now = AS_THEY_DO if len(said) > 1 or said & found.keys() else said.pop()
+    unchanged = {next(iter(own)) for own in options} - {NOTHING} or {NOTHING}
+    as_now = AS_THEY_DO if len(unchanged) > 1 or unchanged & found.keys() else unchanged.pop()
     return {as_now: Option(), **found}
 
 

@@ -39,7 +39,7 @@ class LaneSummary:
     """A summary of one lane.
 
     goals    the verdict of each goal
-    told     the last output of each node
+    outputs  the last output of each node
     broken   the violated properties
     refused  why commands of the last step were refused
     labels   the label of each property, by name
@@ -48,7 +48,7 @@ class LaneSummary:
     """
 
     goals: tuple[tuple[str, str], ...]
-    told: tuple[tuple[str, str], ...]
+    outputs: tuple[tuple[str, str], ...]
     broken: tuple[str, ...]
     refused: tuple[str, ...]
     partition_status: PartitionStatus
@@ -61,9 +61,9 @@ class LaneSummary:
         return full_title(name, self.labels.get(name, ""))
 
     def __str__(self) -> str:
-        told = ", ".join(f"{pid} {what}" for pid, what in self.told)
+        outputs = ", ".join(f"{pid} {what}" for pid, what in self.outputs)
         parts = [f"{self.full_title(goal)} {GOAL_PHRASES[word]}" for goal, word in self.goals]
-        parts.append(told)
+        parts.append(outputs)
         parts += [f"{pid} waits" for pid in self.partition_status.waiting]
         parts += [f"{self.full_title(name)} is violated" for name in self.broken]
         parts += [f"refused: {line}" for line in self.refused]
@@ -90,7 +90,7 @@ class ComparisonRow:
         seen = {
             (
                 tuple(sorted((n, w) for n, w in v.goals if n in shared)),
-                frozenset(what for _, what in v.told),
+                frozenset(what for _, what in v.outputs),
                 bool(v.broken),
                 bool(v.refused),
                 tuple((s.available, s.consistent) for s in v.partition_status.totals if register),
@@ -179,11 +179,11 @@ class SideBySide:
         if not turn.scripted and all(refused.values()):
             self.back()
             raise BadInput(next(iter(refused.values()))[0])
-        views = {name: look(s, refused[name]) for name, s in self.sessions.items()}
-        self.rows.append(self._judged(number, turn, views))
+        views = {name: summarize(s, refused[name]) for name, s in self.sessions.items()}
+        self.rows.append(self._row_for(number, turn, views))
         return self.rows[-1]
 
-    def _judged(self, number: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
+    def _row_for(self, number: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
         """Build a turn's row, checking the expectations if it completed a step of the script."""
         if not turn.complete:
             return ComparisonRow(number, turn.heading, views, [])
@@ -323,17 +323,18 @@ class SideBySide:
                 raise error.at(self.file.place(*keys, what)) from None
 
 
-def look(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
+def summarize(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
     """Summarize the current state of a session."""
     words = session.verdicts()
     goals = [p.name for p in session.properties if p.kind == "eventually"]
-    told = session.state.told
+    outputs = session.state.told
     return LaneSummary(
         goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
-        told=tuple(
-            (pid, text(told[pid].output).removesuffix("()"))
+        outputs=tuple(
+            (pid, text(outputs[pid].output).removesuffix("()"))
             for pid in session.world.rules.pids
-            if pid in told and not isinstance(told[pid].output, Executed)  # the client reports it
+            if pid in outputs
+            and not isinstance(outputs[pid].output, Executed)  # the client reports it
         ),
         broken=tuple(name for name, word in words.items() if word == "violated"),
         refused=refused,

@@ -19,7 +19,7 @@ def differences(row: ComparisonRow) -> list[Line]:
     nothing = f"nothing is {'violated' if any(lane.broken for lane in lanes) else 'blocked'}"
     if len({*facts}) == 1:
         facts, nothing = [_outputs(lane) for lane in lanes], "no output yet"
-    return [_line(name, told, nothing) for name, told in zip(row.views, facts, strict=True)]
+    return [_line(name, cells, nothing) for name, cells in zip(row.views, facts, strict=True)]
 
 
 def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]:
@@ -27,8 +27,10 @@ def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]
         yield f"{', '.join(map(lane.short_title, lane.broken))} violated", "bad"
     if waiting := lane.partition_status.waiting:
         yield f"{', '.join(waiting)} {'waits' if len(waiting) == 1 else 'wait'}", "warn"
-    said = lane.partition_status.totals and (waiting or lane.broken)  # all that matters to clients
-    for goal, word in () if said else lane.goals:
+    sufficient = lane.partition_status.totals and (
+        waiting or lane.broken
+    )  # all that matters to clients
+    for goal, word in () if sufficient else lane.goals:
         if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
             yield f"{lane.short_title(goal)} {word}", TAGS.get(word, "bad")
     for command in lane.refused:
@@ -36,7 +38,7 @@ def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]
 
 
 def _outputs(lane: LaneSummary) -> tuple[Cell, ...]:
-    return tuple((f"{who} {what}", "") for who, what in at_once(lane.told))
+    return tuple((f"{who} {what}", "") for who, what in at_once(lane.outputs))
 
 
 def _line(name: str, facts: Sequence[Cell], nothing: str) -> Line:

@@ -8,7 +8,7 @@ from heapq import nsmallest
 from playground.session.session import Session
 from playground.text.styled_text import Line, line, visible
 from playground.views.partitions import fault_summaries
-from playground.views.view import say
+from playground.views.view import event_text
 
 
 def traffic(session: Session, refused: Sequence[str], rows: int) -> list[Line]:
@@ -25,5 +25,5 @@ def traffic(session: Session, refused: Sequence[str], rows: int) -> list[Line]:
     for key in nsmallest(rows, flights):
         flight, sent = flights[key], flights[key].envelope
         link = visible(f" {sent.src}>{sent.dst} ")
-        lines.append(line(flight.name, (link, "name"), (visible(say(sent.message)), "kind")))
+        lines.append(line(flight.name, (link, "name"), (visible(event_text(sent.message)), "kind")))
     return lines[:rows]

@@ -77,10 +77,10 @@ def verdicts(session: Session) -> Iterator[Line]:
     for name, word in words.items():
         if name in goals or word == "violated":
             groups.setdefault(word, []).append(visible(titles[name]))
-    for told, names in groups.items():
-        tag = TAGS.get(told, "bad")
+    for verdict, names in groups.items():
+        tag = TAGS.get(verdict, "bad")
         if names:
-            yield line((f"{SIGNS[told]} ", tag), f"{', '.join(names)} ", (told, tag))
+            yield line((f"{SIGNS[verdict]} ", tag), f"{', '.join(names)} ", (verdict, tag))
     holding = sum(word == "holds" for word in words.values())
     if holding:
         counted = "1 property holds" if holding == 1 else f"{holding} properties hold"
@@ -118,7 +118,7 @@ def _node(view: NodeView, status: ClientStatus | None) -> Line:
         return head + _asked(status)
     if view.decision:
         return line(*head, (f"{visible(view.outcome)} ", "good"), *_changes(view))
-    return head + (_changes(view) or telling_fields(view))
+    return head + (_changes(view) or nonempty_fields(view))
 
 
 def _changes(view: NodeView) -> Line:
@@ -132,7 +132,7 @@ def _changes(view: NodeView) -> Line:
     return line(*cells)
 
 
-def telling_fields(view: NodeView, tag: str = "dim") -> Line:
+def nonempty_fields(view: NodeView, tag: str = "dim") -> Line:
     """Return a node's non-empty fields, with their values styled by `tag`."""
     empty = ("-", "{}", "()", "0", '""', "false", "idle")
     cells: list[Cell] = []
@@ -144,11 +144,11 @@ def telling_fields(view: NodeView, tag: str = "dim") -> Line:
 
 def _asked(status: ClientStatus) -> Line:
     """Describe a client's last request and its result."""
-    told: Cell = (
+    result: Cell = (
         ("⊘ waits", "bad") if status.available is False else (visible(status.answer), "good")
     )
     wrong: Cell = (" ✗ not consistent", "bad") if status.consistent is False else ("", "")
-    return line((f"{visible(status.asked)} → ", "code"), told, wrong)
+    return line((f"{visible(status.asked)} → ", "code"), result, wrong)
 
 
 def lane_remark(session: Session) -> str:

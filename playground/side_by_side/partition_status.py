@@ -52,14 +52,15 @@ class PartitionStatus:
     clients  the status of each client
     totals   the status of each side
     agreed   whether the last reads after all writes agree; None if there are too few
-    told     the number of invocations and responses so far
+
+    `event_count` is the number of invocations and responses so far.
     """
 
     sides: tuple[tuple[Pid, ...], ...]
     clients: tuple[ClientStatus, ...] = ()
     totals: tuple[ClientStatus, ...] = ()
     agreed: bool | None = None
-    told: int = 0
+    event_count: int = 0
 
     @property
     def waiting(self) -> tuple[Pid, ...]:
@@ -76,7 +77,7 @@ def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]
     for now in statuses:
         if ends and ends[-1].sides == now.sides:
             ends[-1] = now
-        elif not ends or ends[-1].told != now.told:
+        elif not ends or ends[-1].event_count != now.event_count:
             ends.append(now)
     found: list[tuple[str, ClientStatus]] = []
     for number, end in enumerate(ends):
@@ -92,20 +93,20 @@ def partition_status(session: Session) -> PartitionStatus:
     parts = sides(world)
     sees = {observation for p in session.properties for observation in p.sees}
     if registers.operations in sees:
-        told, busy = world.told(registers.operations), registers.waiting(world)
+        events, busy = world.told(registers.operations), registers.waiting(world)
     elif services.operations in sees and (calls := _as_register(world)):
-        told, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
+        events, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
     else:
         return PartitionStatus(parts)
-    history = registers.history_of(told)
-    last = dict(told)
-    asked = {pid: event for pid, event in told if isinstance(event, Input)}
+    history = registers.history_of(events)
+    last = dict(events)
+    asked = {pid: event for pid, event in events if isinstance(event, Input)}
     clients = [
         ClientStatus(
             pid,
             side,
             positional(asked[pid]),
-            _told(last[pid]),
+            _answer(last[pid]),
             _available(last[pid], pid in busy, pid in world.down),
             consistent(history, {pid}),
         )
@@ -114,7 +115,7 @@ def partition_status(session: Session) -> PartitionStatus:
         if pid in asked
     ]
     totals = tuple(_totals(parts, clients, history))
-    return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(told))
+    return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(events))
 
 
 def _available(last: Event, waits: bool, down: bool) -> bool | None:
@@ -126,26 +127,26 @@ def _as_register(world: World) -> tuple[tuple[Pid, Event], ...]:
     """Translate a service's operations into register reads and writes; () if it is no register."""
     if any(client.object != "register" for client in world.all(services.Client)):
         return ()
-    told: tuple[tuple[Pid, Event], ...] = ()
+    events: tuple[tuple[Pid, Event], ...] = ()
     asked: dict[Pid, Input] = {}
     for pid, event in world.told(services.operations):
         match event, asked.get(pid):
             case services.Call("write", value), _:
                 asked[pid] = registers.Write(value)
-                told = (*told, (pid, asked[pid]))
+                events = (*events, (pid, asked[pid]))
             case services.Call("read"), _:
                 asked[pid] = registers.Read()
-                told = (*told, (pid, asked[pid]))
+                events = (*events, (pid, asked[pid]))
             case services.Returned(), registers.Write(value):
-                told = (*told, (pid, registers.Written(value)))
+                events = (*events, (pid, registers.Written(value)))
             case services.Returned(result), registers.Read():
-                told = (*told, (pid, registers.Returned(result)))
+                events = (*events, (pid, registers.Returned(result)))
             case _:
                 return ()
-    return told
+    return events
 
 
-def _told(last: Event) -> str:
+def _answer(last: Event) -> str:
     match last:
         case Input() | Crashed():
             return ""

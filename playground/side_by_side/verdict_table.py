@@ -44,14 +44,14 @@ def verdict_table(side_by_side: SideBySide) -> VerdictTable:
         names = _in_order(lanes)
         rows = [(name, [_served(lane.get(name)) for lane in lanes]) for name in names]
         return VerdictTable("avail. consistent", [(name, r, r) for name, r in rows])
-    verdicts = [_telling(session) for session in side_by_side.sessions.values()]
+    verdicts = [_key_verdicts(session) for session in side_by_side.sessions.values()]
     return VerdictTable(
         "",
         [
             (
                 name,
-                [_word(told.get(name), brief=False) for told in verdicts],
-                [_word(told.get(name), brief=True) for told in verdicts],
+                [_word(words.get(name), brief=False) for words in verdicts],
+                [_word(words.get(name), brief=True) for words in verdicts],
             )
             for name in _in_order(verdicts)
         ],
@@ -84,7 +84,7 @@ def _in_order(tables: Iterable[Mapping[str, object]]) -> list[str]:
     return [*dict.fromkeys(name for table in tables for name in table)]
 
 
-def _telling(session: Session) -> dict[str, Word]:
+def _key_verdicts(session: Session) -> dict[str, Word]:
     """Return the verdicts on agreement, on the goals, and on any violated property."""
     goals = {p.name for p in session.properties if p.kind == "eventually"}
     words = session.verdicts().items()

@@ -23,9 +23,9 @@ from playground.config import Config
 from playground.text.styled_text import visible
 from playground.tui.keys.actions import REMAPPED
 from playground.tui.keys.keymap import keymap
-from playground.tui.killed import when_killed
 from playground.tui.lazy import load
 from playground.tui.notices import Notices
+from playground.tui.signals import on_termination
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 
@@ -33,7 +33,7 @@ YOUNG = 20_000
 """The garbage collector's allocation threshold. The default would trigger it several times per key.
 """
 
-SETTLING, BREATH = 0.5, 0.02
+SETTLING, PAUSE = 0.5, 0.02
 """The delay in seconds before lazy modules are loaded, and the pause between two of them."""
 
 
@@ -61,7 +61,7 @@ class BaseApp(TypedAhead, Notices):
         self._refresh_truecolor_filter(self.ansi_theme)
 
     def on_mount(self) -> None:
-        when_killed(self.exit)  # restores the terminal
+        on_termination(self.exit)  # restores the terminal
         self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
         gc.set_threshold(YOUNG)
         self.set_timer(SETTLING, partial(self._settle, load()))
@@ -79,7 +79,7 @@ class BaseApp(TypedAhead, Notices):
     def _settle(self, rest: Iterator[None]) -> None:
         """Load lazy modules between key presses, then freeze the heap to spare the collector."""
         for _ in rest:
-            self.set_timer(BREATH, partial(self._settle, rest))
+            self.set_timer(PAUSE, partial(self._settle, rest))
             return
         gc.enable()
         gc.collect()

@@ -47,7 +47,7 @@ THEMES = (
 SIGNS = ("secondary", "accent", "warning", "error", "success")
 """The colours that carry meaning, and so must all differ."""
 
-GROUND = ("foreground", "background", "surface", "panel")
+BASE_COLOURS = ("foreground", "background", "surface", "panel")
 """The colours that must match each other."""
 
 
@@ -64,8 +64,8 @@ def wanted(config: Config, available: list[str]) -> str:
 
 
 def _theme(path: Path, found: ThemeFile) -> Theme:
-    said = msgspec.to_builtins(found)
-    for key, value in said.items():
+    values = msgspec.to_builtins(found)
+    for key, value in values.items():
         if isinstance(value, str):
             try:
                 Color.parse(value)
@@ -74,6 +74,6 @@ def _theme(path: Path, found: ThemeFile) -> Theme:
                 raise wrong(why, key, path=path) from None
     dark, light = THEMES
     ours = dark if found.dark else light
-    for part in SIGNS if found.background else (*SIGNS, *GROUND):
-        said.setdefault(part, getattr(ours, part))
-    return Theme(name=path.stem, **said)
+    for part in SIGNS if found.background else (*SIGNS, *BASE_COLOURS):
+        values.setdefault(part, getattr(ours, part))
+    return Theme(name=path.stem, **values)

@@ -17,7 +17,7 @@ from textual.message_pump import MessagePump
 
 from playground.tui.keys.layouts import meant
 
-PATIENCE = 1.0
+TIMEOUT = 1.0
 """The timeout in seconds for a key's effects; the widget that should report them may have closed.
 """
 
@@ -33,7 +33,7 @@ class TypedAhead(App[int]):
     def __init__(self) -> None:
         super().__init__()
         self._ahead: deque[events.Key | events.Paste] = deque()
-        self._under_way = False
+        self._busy = False
         self._turn = 0
         self._above: Sequence[MessagePump] = ()
         self._asking: asyncio.TimerHandle | None = None
@@ -41,16 +41,16 @@ class TypedAhead(App[int]):
     async def on_event(self, event: events.Event) -> None:
         if not isinstance(event, (events.Key, events.Paste)) or event.is_forwarded:
             await super().on_event(event)
-        elif self._under_way:
+        elif self._busy:
             self._ahead.append(event)
             if len(self._ahead) == 1:
                 self._ask()
-                self._be_patient()
+                self._start_timeout()
         else:
             await self._take(event)
 
     async def _take(self, event: events.Key | events.Paste) -> None:
-        self._under_way = True
+        self._busy = True
         self._turn += 1
         where = self.focused or self.screen
         self._above = where.ancestors_with_self
@@ -58,20 +58,20 @@ class TypedAhead(App[int]):
         self._asking = asyncio.get_running_loop().call_later(SOON, self._ask)
         if self._ahead:
             self._ask()
-            self._be_patient()
+            self._start_timeout()
 
     def _ask(self) -> None:
         """Start checking whether the last key has been fully handled."""
         if self._asking is not None:
             self._asking.cancel()
             self._asking = None
-            self._follow(self._way(), self._turn)
+            self._follow(self._queues(), self._turn)
 
-    def _be_patient(self) -> None:
+    def _start_timeout(self) -> None:
         late = partial(self.call_later, self._next, self._turn)
-        asyncio.get_running_loop().call_later(PATIENCE, late)
+        asyncio.get_running_loop().call_later(TIMEOUT, late)
 
-    def _way(self) -> Iterator[MessagePump]:
+    def _queues(self) -> Iterator[MessagePump]:
         """Yield the key's receivers twice, to flush their messages to each other, then any new
         screen.
         """
@@ -80,10 +80,10 @@ class TypedAhead(App[int]):
         yield self.screen
         yield self
 
-    def _follow(self, way: Iterator[MessagePump], turn: int) -> None:
+    def _follow(self, queues: Iterator[MessagePump], turn: int) -> None:
         """Pass a marker through each message queue, behind the messages already in it."""
-        for place in way:
-            if place.call_later(self._follow, way, turn):
+        for place in queues:
+            if place.call_later(self._follow, queues, turn):
                 return
         self.call_later(self._next, turn)
 
@@ -91,6 +91,6 @@ class TypedAhead(App[int]):
         """Take the next key, once the previous one has been handled or has timed out."""
         if turn != self._turn:
             return
-        self._under_way = False
+        self._busy = False
         if self._ahead:
             await self._take(self._ahead.popleft())

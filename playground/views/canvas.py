@@ -9,7 +9,7 @@ from playground.session.events import StepRecord
 from playground.text.elision import elide
 from playground.text.styled_text import Cell, Line, clip, line, merged, pad, width
 from playground.values import Record
-from playground.views.view import say
+from playground.views.view import event_text
 
 
 class Lanes(Record):
@@ -101,7 +101,7 @@ class Canvas:
             case "hold" | "release" if event.src:
                 self._mark(event.src, "", f"{event.action} {event.id or ''}", "dim")
             case "ask" | "fire" | "choose" if event.pid and event.what:
-                self._mark(event.pid, self._ran(event.pid, "●"), say(event.what), tag)
+                self._mark(event.pid, self._ran(event.pid, "●"), event_text(event.what), tag)
             case "crash" if event.pid:
                 self._mark(event.pid, crash_sign(event.pid, self._down), "crash", "bad")
             case "corrupt" if event.pid:

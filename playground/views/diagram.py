@@ -34,9 +34,9 @@ from playground.session.transitions import (
 from playground.text.elision import elide_line
 from playground.text.styled_text import Cell, Line, length, line, width
 from playground.views.canvas import Canvas, Lanes
-from playground.views.view import at_once, refuses, say
+from playground.views.view import at_once, event_text, refuses
 
-PATIENCE = 40
+LOOKBACK = 40
 """The number of steps to scan for a message that has overtaken another."""
 
 CHUNK = 48
@@ -73,7 +73,7 @@ class StepLog:
 
     def __init__(self, session: Session) -> None:
         self._session = session
-        self._told: dict[tuple[Branch, int], DiagramStep] = {}
+        self._cache: dict[tuple[Branch, int], DiagramStep] = {}
         self._rows: dict[int, tuple[DiagramStep, DiagramStep]] = {}  # without and with `late`
         self._states: dict[tuple[Branch, int], State] = {}  # around the last traced step
         self._taken_back = session.history.taken_back
@@ -88,9 +88,9 @@ class StepLog:
         self._forget()
         branch = self._session.history.branch
         key = branch.owner(step), step
-        if key not in self._told:
-            self._tell(branch, step)
-        return self._told[key]
+        if key not in self._cache:
+            self._replay(branch, step)
+        return self._cache[key]
 
     def row(self, step: int) -> DiagramStep:
         """Return a step with its `late` flag, which depends on the preceding steps."""
@@ -116,7 +116,7 @@ class StepLog:
         cause, dst = moment.cause, moment.event.dst
         if cause is None or moment.event.action != "deliver":
             return False
-        between = (self[n] for n in range(max(cause, step - PATIENCE) + 1, step))
+        between = (self[n] for n in range(max(cause, step - LOOKBACK) + 1, step))
         return any(
             m.event.action == "tick" or (m.event.dst == dst and (m.cause or 0) > cause)
             for m in between
@@ -126,24 +126,24 @@ class StepLog:
         """Clear the caches if a failed command has rolled the history back."""
         if self._taken_back != self._session.history.taken_back:
             self._taken_back = self._session.history.taken_back
-            self._told.clear()
+            self._cache.clear()
             self._states.clear()
             self._counted = None
 
-    def _tell(self, branch: Branch, step: int) -> None:
-        if len(self._told) > KEPT:
-            self._told.clear()
+    def _replay(self, branch: Branch, step: int) -> None:
+        if len(self._cache) > KEPT:
+            self._cache.clear()
             self._rows.clear()
         first = last = step
         while (
-            first > max(1, step - CHUNK) and (branch.owner(first - 1), first - 1) not in self._told
+            first > max(1, step - CHUNK) and (branch.owner(first - 1), first - 1) not in self._cache
         ):
             first -= 1
         while last < min(branch.tip, step + CHUNK):
             last += 1
         for moment in self._walk(first, last):
             n = moment.event.n
-            self._told[branch.owner(n), n] = moment
+            self._cache[branch.owner(n), n] = moment
 
     def _walk(self, first: int, last: int) -> Iterator[DiagramStep]:
         history = self._session.history
@@ -179,8 +179,8 @@ class StepLog:
     def orders(self, here: int, steps: range) -> dict[int, Order]:
         """Return the causal order of each of `steps` relative to step `here`."""
         first, last = min(here, steps[0]), max(here, steps[-1])
-        told = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
-        return orders(told, here, self._session.world.rules.pids)
+        events = {n: (self[n].event, self[n].cause) for n in range(first, last + 1)}
+        return orders(events, here, self._session.world.rules.pids)
 
     def along(self, step: int, by: int) -> int | None:
         """Return the step at the other end of an arrow, or None.
@@ -257,10 +257,10 @@ def diagram_line(
     )
     future = future or order == "concurrent"
     canvas = Canvas(lanes, moment.down)
-    says_no = event.what is not None and refuses(event.what)
-    tag = "now" if here else "refusal" if says_no else "arrow"
+    refusal = event.what is not None and refuses(event.what)
+    tag = "now" if here else "refusal" if refusal else "arrow"
     canvas.draw(event, "dim" if future else tag, "╌" if moment.late else "─")
-    note: Cell = (note_of(event, lanes), "dim" if future else "refusal" if says_no else "")
+    note: Cell = (note_of(event, lanes), "dim" if future else "refusal" if refusal else "")
     late: Cell = (f"late, sent at step {moment.cause} · " if moment.late else "", "warn")
     if event.src and event.id and not lanes.holds(event.id):
         note = f"{event.id} {note[0]}", note[1]
@@ -297,18 +297,20 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
     """Return the note beside a step's row, including any text that does not fit on the lanes."""
     parts = [event.note] if event.note else []
     if event.what is not None and event.src is not None:
-        parts.insert(1 if event.discarded else 0, say(event.what))
+        parts.insert(1 if event.discarded else 0, event_text(event.what))
     if event.action == "forge":
         parts[:0] = [] if event.outside else ["forged"]  # the broken assumption says so
     elif event.action in ("ask", "fire", "choose"):
-        missing = lanes is not None and event.what is not None and not lanes.holds(say(event.what))
+        missing = (
+            lanes is not None and event.what is not None and not lanes.holds(event_text(event.what))
+        )
         parts = [event.command, *parts] if missing else parts
     elif event.action not in ("deliver", "drop"):
         parts.insert(0, event.command)
-    for who, told in at_once((pid, say(output)) for pid, output in event.told):
+    for who, output_text in at_once((pid, event_text(output)) for pid, output in event.told):
         own = lanes is not None and who == event.pid  # the lane identifies the node
         verb = "output" if "," in who else "outputs"
-        parts.append(f"★ {told}" if own else f"{who} {verb} {told}")
+        parts.append(f"★ {output_text}" if own else f"{who} {verb} {output_text}")
     if event.sent and event.action not in ("duplicate", "edit", "replay", "forge"):
         parts.append(event.sends)
     return " · ".join(parts)

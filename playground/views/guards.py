@@ -30,8 +30,8 @@ WHOLE = 56
 class GuardResult(NamedTuple):
     """The explanation of a condition and, for an equality, the value that each name needs."""
 
-    said: str = ""
-    wants: Mapping[str, Any] = Map()
+    explanation: str = ""
+    required: Mapping[str, Any] = Map()
 
 
 class Guard(Record):
@@ -45,7 +45,7 @@ class Guard(Record):
 
     whole: CodeType
     source: str
-    told: str
+    template: str
     values: tuple[tuple[str, CodeType], ...]
     parts: tuple[Guard, ...] = ()
     rows: int = 1
@@ -58,15 +58,15 @@ class Guard(Record):
         try:
             part = self.decisive(names)
             true = "true" if eval(part.whole, names) else "false"
-            told = part.told
+            template = part.template
             for place, code in part.values:
-                told = told.replace(place, _short(eval(code, names)))
-            wants = {name: eval(code, names) for name, code in part.equals}
+                template = template.replace(place, _short(eval(code, names)))
+            required = {name: eval(code, names) for name, code in part.equals}
         except Exception:  # noqa: BLE001 - the handler itself is about to raise it
             return GuardResult()
-        if told == true or len(told) > WHOLE:
-            told = "" if part is self else part.source
-        return GuardResult(f"{told}  is {true}".strip(), wants)
+        if template == true or len(template) > WHOLE:
+            template = "" if part is self else part.source
+        return GuardResult(f"{template}  is {true}".strip(), required)
 
     def decisive(self, names: dict[str, Any]) -> Guard:
         """Return the first operand that short-circuits the condition, or the condition itself."""
@@ -109,7 +109,7 @@ def _short(value: object) -> str:
     return elide(describe(value) if isinstance(value, Record) else short(value), LONGEST)
 
 
-class _Told(ast.NodeTransformer):
+class _Placeholders(ast.NodeTransformer):
     """Replaces subexpressions with placeholders."""
 
     def __init__(self, places: dict[int, str]) -> None:
@@ -150,7 +150,7 @@ def _guard(whole: ast.expr) -> Guard:
     parts = list(_parts(test))
     places = {id(part): f"\0{index}\0" for index, part in enumerate(parts)}
     values = tuple((places[id(part)], _code(part)) for part in parts)
-    told = ast.unparse(_Told(places).visit(test))
+    template = ast.unparse(_Placeholders(places).visit(test))
     inner: tuple[Guard, ...] = ()
     equals: tuple[tuple[str, CodeType], ...] = ()
     match whole:
@@ -161,7 +161,7 @@ def _guard(whole: ast.expr) -> Guard:
             equals = tuple((a.id, _code(b)) for a, b in sides if isinstance(a, ast.Name))
     settles = isinstance(whole, ast.BoolOp) and isinstance(whole.op, ast.Or)
     rows = (whole.end_lineno or whole.lineno) - whole.lineno + 1
-    return Guard(_code(whole), ast.unparse(whole), told, values, inner, rows, settles, equals)
+    return Guard(_code(whole), ast.unparse(whole), template, values, inner, rows, settles, equals)
 
 
 def _parts(test: ast.expr) -> Iterator[ast.expr]:

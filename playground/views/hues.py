@@ -32,9 +32,9 @@ class Hues:
         self._leaders: dict[str, str] = {}
         self._exact = self._prose = re.compile("(?!)")
         for command in commands:
-            self.hear(command)
+            self.learn(command)
 
-    def hear(self, command: str) -> bool:
+    def learn(self, command: str) -> bool:
         """Learn from a command. Return whether any colour has changed."""
         found = GIVEN.match(command)
         if found is None:

@@ -12,7 +12,7 @@ from playground.text.styled_text import Line, line, visible
 from playground.views.node_rows import field_rows
 from playground.views.properties import full_titles
 from playground.views.timers import timer_views
-from playground.views.view import say
+from playground.views.view import event_text
 
 SHOWN = 12
 """The maximum number of messages to list individually."""
@@ -85,10 +85,10 @@ def changed(session: Session, where: str, there: str = "") -> list[Line]:
 def changes(before: State, after: State) -> Iterator[Line]:
     """Yield the differences in nodes and messages between two states of any branches."""
     for pid in after.world.rules.pids:
-        told = list(_of_node(before, after, pid))
-        if told:
+        lines = list(_of_node(before, after, pid))
+        if lines:
             yield line((pid, "name"))
-            yield from told
+            yield from lines
     for title, there, other in (
         ("no longer in flight", before, after),
         ("in flight now", after, before),
@@ -99,14 +99,16 @@ def changes(before: State, after: State) -> Iterator[Line]:
             yield line((f"{title}: {len(own)}", "strong"))
         for flight in own[:SHOWN]:
             e = flight.envelope
-            yield line(f"  {flight.name} {visible(say(e.message))} ", (f"{e.src}>{e.dst}", "dim"))
+            yield line(
+                f"  {flight.name} {visible(event_text(e.message))} ", (f"{e.src}>{e.dst}", "dim")
+            )
 
 
 def _verdicts(before: State, after: State, titles: dict[str, str]) -> Iterator[Line]:
     was, now = ({b.property: b for b in state.broken} for state in (before, after))
     for name in [n for n in now if n not in was]:
-        told = f"✗ {titles[name]} violated at step {now[name].step}: {visible(now[name].why)}"
-        yield line((told, "bad"))
+        text = f"✗ {titles[name]} violated at step {now[name].step}: {visible(now[name].why)}"
+        yield line((text, "bad"))
     for name in [n for n in was if n not in now]:
         yield line((f"✓ {titles[name]} is not violated here", "good"))
     for name in sorted(set(after.goals) - set(before.goals)):
@@ -132,8 +134,10 @@ def _of_node(before: State, after: State, pid: str) -> Iterator[Line]:
     for timer in timer_views(pid, before, before):
         if timer.command not in {t.command for t in timers}:
             yield line("  ", ("◷ ", "dim"), f"{visible(str(timer))} is no longer set")
-    decided, told = before.latest.get(pid), after.latest.get(pid)
-    if told is not None and (decided is None or decided.output != told.output):
-        yield line("  ", (f"★ {visible(say(told.output))} at step {told.step}", "good"))
-    elif decided is not None and told is None:
+    decided, decision = before.latest.get(pid), after.latest.get(pid)
+    if decision is not None and (decided is None or decided.output != decision.output):
+        yield line(
+            "  ", (f"★ {visible(event_text(decision.output))} at step {decision.step}", "good")
+        )
+    elif decided is not None and decision is None:
         yield line("  ", ("★ has not decided here", "warn"))

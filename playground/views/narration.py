@@ -43,13 +43,13 @@ from playground.values import text
 
 def narrate(step: StepRecord) -> str:
     """Describe a step's action and its effects."""
-    told = [_action(step), *_notes(step)]
-    told += [f"{c.pid}: {c.field} {_changed(c)}." for c in step.changes]
-    told += _sent(step.sent) if not isinstance(step.done, _LAUNCHES) else []
-    told += [f"{pid} outputs {_event(output)}." for pid, output in step.told]
-    told += [f"This is outside the model: {what}." for what in step.outside]
-    told += [f"Property {name} is violated: {why}." for name, why in step.broken]
-    return " ".join(told)
+    sentences = [_action(step), *_notes(step)]
+    sentences += [f"{c.pid}: {c.field} {_changed(c)}." for c in step.changes]
+    sentences += _sent(step.sent) if not isinstance(step.done, _LAUNCHES) else []
+    sentences += [f"{pid} outputs {_event(output)}." for pid, output in step.told]
+    sentences += [f"This is outside the model: {what}." for what in step.outside]
+    sentences += [f"Property {name} is violated: {why}." for name, why in step.broken]
+    return " ".join(sentences)
 
 
 LONG = 80

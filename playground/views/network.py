@@ -273,11 +273,11 @@ def _routes(graph: _Graph, grid: Grid) -> list[Route] | None:
     at = {(x, y): name for y, row in enumerate(grid) for x, name in enumerate(row) if name}
     rows = [[p for p in at if p[1] == y] for y in range(len(grid))]
     columns = [[p for p in at if p[0] == x] for x in range(len(grid[0]))]
-    ways = [(a, b, 0) for places in (*rows, *columns) for a, b in pairwise(places)]
+    candidates = [(a, b, 0) for places in (*rows, *columns) for a, b in pairwise(places)]
     ends = ((rows[-1], 1), (rows[0], -1))
-    ways += [(row[0], row[-1], arc) for row, arc in ends if len(row) > 2]
+    candidates += [(row[0], row[-1], arc) for row, arc in ends if len(row) > 2]
     left, routes = {*graph.pairs}, []
-    for a, b, arc in ways:
+    for a, b, arc in candidates:
         if (pair := frozenset((at[a], at[b]))) in left:
             left.remove(pair)
             routes.append(Route(a, b, graph.link(at[a], at[b]), arc))
@@ -354,8 +354,8 @@ def _listed(graph: _Graph) -> Iterator[Line]:
     leaving: dict[str, list[tuple[str, str]]] = {name: [] for name in graph.names}
     for arrow in graph.arrows.values():
         cells = leaving[arrow.src]
-        told = f"{arrow.dst} {signed(arrow.text, arrow.mark)}".strip()
-        cells += [(", " if cells else " ─▶ ", "dim"), (told, graph.tag(arrow))]
+        text = f"{arrow.dst} {signed(arrow.text, arrow.mark)}".strip()
+        cells += [(", " if cells else " ─▶ ", "dim"), (text, graph.tag(arrow))]
     widest = max(length(graph.label(name)) for name in graph.names)
     for name, cells in leaving.items():
         label = graph.label(name)

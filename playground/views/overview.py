@@ -59,7 +59,7 @@ class Span(Record):
     counts: tuple[tuple[str, int], ...]
 
 
-class Survey:
+class Overview:
     """Summarizes the current branch of a session."""
 
     def __init__(self, session: Session) -> None:
@@ -243,12 +243,12 @@ def overview_line(lanes: Lanes, span: Span, size: int, now: int, chosen: bool = 
     full = min(2 * size / max(len(lanes.pids), 1), size)
     for pid, ran in zip(lanes.pids, span.ran, strict=True):
         room = lanes.pitch - 2
-        told = f" {ran}" if lanes.pitch >= 10 and ran else ""
-        eighths = min(round(ran * 8 * (room - len(told)) / full), 8 * (room - len(told)))
+        number = f" {ran}" if lanes.pitch >= 10 and ran else ""
+        eighths = min(round(ran * 8 * (room - len(number)) / full), 8 * (room - len(number)))
         eighths = max(eighths, 1) if ran else 0
         bar = BAR[8] * (eighths // 8) + BAR[eighths % 8].strip()
         canvas.put(lanes.x(pid) + 1, bar, "arrow")
-        canvas.put(lanes.x(pid) + 1 + len(bar), told, "")
+        canvas.put(lanes.x(pid) + 1 + len(bar), number, "")
     for mark in span.marks:
         if mark.pid in lanes.pids:
             canvas.put(lanes.x(mark.pid), mark.sign, mark.tag)
@@ -268,23 +268,23 @@ NAMED = 4
 
 def span_lines(span: Span, pids: Sequence[Pid]) -> list[Line]:
     """Describe a span: its landmarks, its actions, and the steps per node."""
-    told = [line((f"{m.sign} ", m.tag), f"step {m.step}: {m.what}") for m in span.marks]
-    told += [line((", ".join(f"{n} {sort}" for sort, n in span.counts), "strong"))]
+    lines = [line((f"{m.sign} ", m.tag), f"step {m.step}: {m.what}") for m in span.marks]
+    lines += [line((", ".join(f"{n} {sort}" for sort, n in span.counts), "strong"))]
     busy = sorted(zip(span.ran, pids, strict=True), key=lambda ran: -ran[0])
-    told += [
+    lines += [
         line(("steps per node ", "dim"), ", ".join(f"{pid}: {ran}" for ran, pid in busy if ran))
     ]
-    return told
+    return lines
 
 
-def time_bar(survey: Survey, now: int, chosen: int, columns: int) -> Line:
+def time_bar(overview: Overview, now: int, chosen: int, columns: int) -> Line:
     """Draw the whole branch as a bar, with the current and the selected step and the landmarks."""
-    tip = len(survey)
+    tip = len(overview)
     if not tip or columns < 8:
         return line(("─" * columns, "frame"))
     x = partial(_column, tip=tip, columns=columns)
     cells: list[Cell] = [("━", "arrow")] * (x(now) + 1) + [("─", "frame")] * (columns - x(now) - 1)
-    for mark in sorted(survey.landmarks(), key=lambda m: m.weight):
+    for mark in sorted(overview.landmarks(), key=lambda m: m.weight):
         cells[x(mark.step)] = mark.sign, mark.tag
     if chosen != now:
         cells[x(chosen)] = "◇", "focus"

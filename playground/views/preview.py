@@ -34,7 +34,7 @@ from playground.values import Map, Record, replace
 from playground.views.guards import GuardResult
 from playground.views.properties import full_titles
 from playground.views.trace import NESTED, Call, TraceLine, last_condition, listing, source, traced
-from playground.views.view import down_since, happened, refuses, say
+from playground.views.view import down_since, event_text, happened, refuses
 
 NOTHING = "nothing changes"
 
@@ -54,7 +54,7 @@ class Preview(Record):
     effects  a description of each effect
     alarms   the properties it would violate, or why it cannot be delivered
     refused  the condition that fails, if the delivery would have no effect
-    wants    the field values that would satisfy that condition
+    required the field values that would satisfy that condition
     """
 
     title: str
@@ -63,14 +63,14 @@ class Preview(Record):
     effects: tuple[str, ...] = ()
     alarms: tuple[str, ...] = ()
     refused: str = ""
-    wants: Map[str, Any] = Map()
+    required: Map[str, Any] = Map()
 
     @property
     def idle(self) -> bool:
         """Whether the receiver would ignore or reject the message, or do nothing with it."""
         ignored = self.effects in ((), ("ignored",), (NOTHING,))
-        heard = not ignored and "rejected" not in self.effects[0]
-        return bool(self.refused) or not heard
+        accepted = not ignored and "rejected" not in self.effects[0]
+        return bool(self.refused) or not accepted
 
 
 def preview(session: Session, flight: InFlightMessage) -> Preview:
@@ -104,8 +104,8 @@ def arrival(session: Session, state: State, action: Forge | EditInFlight) -> tup
         raise BadInput(str(error)) from error
     left = tuple(f"outside the model: {what}" for what in tell(state, action, after).outside)
     newest = after.state.flights[after.state.keys - 1]
-    told = _deliver(session, after.state, newest.key)
-    return newest.envelope.dst, replace(told, alarms=(*left, *told.alarms))
+    delivery = _deliver(session, after.state, newest.key)
+    return newest.envelope.dst, replace(delivery, alarms=(*left, *delivery.alarms))
 
 
 def _deliver(session: Session, state: State, key: int) -> Preview:
@@ -141,15 +141,17 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]
     rule = source(calls[0].code).docstring if calls else ""
     code = tuple(listing(calls, name_first=False))
-    refused, wants = last_condition(calls[0]) if calls and effects == (NOTHING,) else GuardResult()
-    fields = Map((name, value) for name, value in wants.items() if name in kind.names())
+    refused, required = (
+        last_condition(calls[0]) if calls and effects == (NOTHING,) else GuardResult()
+    )
+    fields = Map((name, value) for name, value in required.items() if name in kind.names())
     return Preview(title, rule, code, effects, (*alarms, *news), refused, fields)
 
 
 def _outcome(session: Session, event: StepRecord) -> tuple[tuple[str, ...], tuple[str, ...]]:
     effects = [f"{c.field}: {change_label(c.old, c.new)}" for c in event.changes]
     effects += [_sends(f.envelope) for f in event.sent]
-    effects += [f"outputs {say(output)}" for _, output in event.told]
+    effects += [f"outputs {event_text(output)}" for _, output in event.told]
     effects += [event.note] if event.note else []
     if not effects:
         effects = [NOTHING]
@@ -160,8 +162,8 @@ def _outcome(session: Session, event: StepRecord) -> tuple[tuple[str, ...], tupl
 
 
 def _sends(envelope: Envelope) -> str:
-    told = f"sends {say(envelope.message)} to {envelope.dst}"
-    return f"{REFUSES}{told}" if refuses(envelope.message) else told
+    text = f"sends {event_text(envelope.message)} to {envelope.dst}"
+    return f"{REFUSES}{text}" if refuses(envelope.message) else text
 
 
 def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:

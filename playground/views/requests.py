@@ -19,7 +19,7 @@ from playground.text.notation import snake
 from playground.text.styled_text import Line, line, pad, visible, width
 from playground.values import naturally, parts_of
 from playground.views.partitions import CUT_OFF, node_list, partition_of
-from playground.views.view import refuses, say
+from playground.views.view import event_text, refuses
 
 SEARCHED = 500
 """The most messages in flight that are searched for a command before it is called lost."""
@@ -63,7 +63,7 @@ def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line
     newest = len(requests) - 1
     ranked = sorted(range(len(requests)), key=lambda i: (i == newest, requests[i].pending, i))
     shown = [requests[index] for index in sorted(ranked[::-1][:rows])]
-    names = [elide(f"{request.pid} {say(request.input)}", columns // 2) for request in shown]
+    names = [elide(f"{request.pid} {event_text(request.input)}", columns // 2) for request in shown]
     widest = max(map(width, names), default=0)
     lines = []
     for request, name in zip(shown, names, strict=True):
@@ -90,7 +90,7 @@ def _reply(output: Output, pids: list[Pid]) -> str:
         text = visible(rule.text.format_map(labels))
     else:
         name = type(output).__name__
-        text = snake(name).replace("_", " ") + say(output).removeprefix(name)
+        text = snake(name).replace("_", " ") + event_text(output).removeprefix(name)
     return f"{text} at {node_list(pids)}" if rule and rule.anywhere else text
 
 

@@ -188,7 +188,7 @@ def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[Trac
     ran = {n for n in body.lines if not call.lines.keys().isdisjoint(body.spans[n])}
     for number, text in body.lines.items():
         if whole or number in ran or (text.strip() == "else:" and number + 1 in ran):
-            yield TraceLine(text, number in ran, call.lines.get(number, GuardResult()).said)
+            yield TraceLine(text, number in ran, call.lines.get(number, GuardResult()).explanation)
         span = body.spans[number]
         for (site, _), helper in call.helpers.items():
             if number == span[-1] and site in span and helper not in shown:
@@ -205,7 +205,7 @@ def last_condition(call: Call) -> GuardResult:
     """Return the condition after which a handler did nothing more."""
     body = source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
-    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].said), None)
+    at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].explanation), None)
     if at is None or any(n >= ran[at] + body.guards[ran[at]].rows for n in ran[at + 1 :]):
         return GuardResult()
     return call.lines[ran[at]]

@@ -106,8 +106,8 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         up,
         tuple(headline_rows(pane, old_pane)),
         timers=timer_views(pid, before, now),
-        decision=say(decision.output) if decision else "",
-        since=say(last.output) if decision and last and last.step > decision.step else "",
+        decision=event_text(decision.output) if decision else "",
+        since=event_text(last.output) if decision and last and last.step > decision.step else "",
         crash_after=now.world.crash_points.get(pid),
         corrupt=pid in now.world.corrupt,
         clock=_clock(now.world.time, pid) if now.world.time else "",
@@ -117,7 +117,7 @@ def node_view(pid: Pid, before: State | None, now: State, moved: bool = False) -
         status=status_of(pane, role.partition(",")[0]) if up else "",
         status_changed=up and (pane.status, pane.leads) != (old_pane.status, old_pane.leads),
         leads=up and pane.leads,
-        queued=" · ".join(map(say, program.inputs)) if program else "",
+        queued=" · ".join(map(event_text, program.inputs)) if program else "",
         node=node,
         before=old,
     )
@@ -127,7 +127,7 @@ def _pane(world: World, pid: Pid) -> Pane:
     return pane_of(world.nodes[pid], world.time.local(pid) if world.time else None)
 
 
-def fates(views: Sequence[NodeView]) -> Line:
+def status_summary(views: Sequence[NodeView]) -> Line:
     """Summarize crashes, corruptions and decisions: "r0 ✖ down   p1,p2 ★ Decided A"."""
     facts = [(view.pid, "✖ down") for view in views if not view.up]
     facts += [(view.pid, "☠ corrupt") for view in views if view.corrupt]
@@ -197,7 +197,7 @@ def _words(kind: type[Role]) -> str:
     return snake(kind.__name__).replace("_", " ")
 
 
-def say(event: ProtocolEvent) -> str:
+def event_text(event: ProtocolEvent) -> str:
     """Return the name and label of an event: "Vote term 7 · granted"."""
     return visible(describe(event))
 
@@ -281,7 +281,7 @@ def queue_row(state: State, flight: InFlightMessage) -> QueueRow:
         envelope.src,
         envelope.dst,
         label(message),
-        say(message),
+        event_text(message),
         flight.step,
         tuple(flags),
         "" if flight.held else why,
@@ -377,7 +377,7 @@ def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]
     return found
 
 
-def judged(row: PropertyRow) -> str:
+def explain_violation(row: PropertyRow) -> str:
     """Explain whether a violation is a bug."""
     if row.bug:
         return "BUG: every assumption of the model held"
@@ -426,21 +426,23 @@ def assumptions(world: World) -> str:
 
 def spent(world: World) -> list[str]:
     """Return the number of Byzantine nodes against the tolerated number, and the elapsed time."""
-    model, liars = world.rules.model, len(world.corrupt.intersection(counted(world)))
+    model, traitors = world.rules.model, len(world.corrupt.intersection(counted(world)))
     parts = []
-    if model.byzantine or liars:
-        parts.append(f"byzantine {liars}/{tolerated_traitors(world)}{_enough(model, world, liars)}")
+    if model.byzantine or traitors:
+        parts.append(
+            f"byzantine {traitors}/{tolerated_traitors(world)}{_enough(model, world, traitors)}"
+        )
     if world.time is not None:
         parts.append(f"time {short(world.time.now)}")
     return parts
 
 
-def _enough(model: Model, world: World, liars: int) -> str:
+def _enough(model: Model, world: World, traitors: int) -> str:
     """Compare the node count with the resilience bound: ", n=4 > 3f"."""
     if not model.resilience:
         return ""
     n = len(counted(world))
-    sign = ">" if n > model.resilience * max(liars, model.byzantine) else "≤"
+    sign = ">" if n > model.resilience * max(traitors, model.byzantine) else "≤"
     return f", n={n} {sign} {model.resilience}f"
 
 
@@ -448,14 +450,14 @@ def happened(event: StepRecord) -> str:
     """Summarize the effects of a step in one line."""
     parts = [event.note] if event.discarded else []  # first, so that a narrow line shows it
     if event.what is not None and event.src:
-        parts.append(f"{say(event.what)} {event.src}>{event.dst}")
+        parts.append(f"{event_text(event.what)} {event.src}>{event.dst}")
     changes = ((c.pid, f"{c.field} {change_label(c.old, c.new)}") for c in event.changes)
     parts += [f"{who}.{change}" for who, change in at_once(changes)]
     if event.sent and event.action not in ("forge", "replay", "duplicate", "edit"):
         parts.append(event.sends)
     elif event.sent:
         parts.append(f"{' '.join(f.name for f in event.sent)} is now in flight")
-    parts += [f"{who}: {told}" for who, told in at_once((p, say(o)) for p, o in event.told)]
+    parts += [f"{who}: {text}" for who, text in at_once((p, event_text(o)) for p, o in event.told)]
     parts += [event.note] if event.note and not event.discarded else []
     if isinstance(event.done, Crash) and event.done.after is not None:
         parts.append(f"{event.pid} will crash during its next step")

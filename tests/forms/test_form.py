@@ -112,7 +112,7 @@ def test_the_form_of_a_crash_tells_which_step_it_may_cut_short(session: Session)
     last = session.last()
     assert last is not None and last.pid
     just, later = (
-        faults.crash(session, {"pid": pid}).fields[1].wanted
+        faults.crash(session, {"pid": pid}).fields[1].hint
         for pid in (last.pid, next(p for p in session.world.rules.pids if p != last.pid))
     )
     assert "its last step" in just and "its next step" in later

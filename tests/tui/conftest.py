@@ -49,7 +49,7 @@ def short_parts(monkeypatch: pytest.MonkeyPatch) -> None:
     """Little work counts as long, and little of it is done between two keys."""
     monkeypatch.setattr(long_run_screen, "SHORT", 0.05)
     monkeypatch.setattr(long_run_screen, "PART", 0.02)
-    monkeypatch.setattr(long_run_screen, "BREATH", 0.002)
+    monkeypatch.setattr(long_run_screen, "PAUSE", 0.002)
 
 
 @pytest.fixture

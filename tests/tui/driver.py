@@ -116,7 +116,7 @@ class Driver:
         from playground.text.styled_text import plain
         from playground.tui.widgets.prose import Log
 
-        lines = [plain(cells) for cells in self.play.query_one(Log)._told]
+        lines = [plain(cells) for cells in self.play.query_one(Log)._entries]
         return [text.removeprefix("> ") for text in lines if text.startswith("> ")]
 
 

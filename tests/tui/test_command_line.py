@@ -24,7 +24,7 @@ async def test_a_wrong_line_stays_to_be_corrected() -> None:
 async def test_a_line_that_is_not_all_is_told_how_it_may_go_on_here() -> None:
     async with playing("commit/two_phase_commit") as d:
         for said, more in (("fire c", "VoteTimeout"), ("deliver Prepare", "c>p1")):
-            assert d.play.commands.say(said) == f"{said!r} is incomplete; try '{said} {more}'"
+            assert d.play.commands.execute(said) == f"{said!r} is incomplete; try '{said} {more}'"
 
 
 @on_screen

@@ -153,7 +153,7 @@ async def test_keys_of_actions_need_no_quotation_marks_and_may_be_characters() -
 
 def test_a_letter_means_the_same_on_every_screen() -> None:
     """But for b, with which presenter remotes blank the screen."""
-    alike = {"picture": "maximise", "told": "maximise", "auto": "run", "back": "undo"}
+    alike = {"picture": "maximise", "narration": "maximise", "auto": "run", "back": "undo"}
     alike["leave"] = "lecture"
     meanings: dict[str, set[str]] = {}
     for action in (*PLAY, *LECTURE, *COMPARE, *COURSE):

@@ -40,8 +40,8 @@ def some(self):
         self._file.write(self._queue.get())
         self._file.flush()
 WriterThread.run = some
-from playground.tui import killed
-killed.GRACE = 0.2
+from playground.tui import signals
+signals.GRACE = 0.2
 """
 """What writes to the terminal ends, as it does when that is closed."""
 

@@ -213,7 +213,7 @@ async def test_the_answer_shows_the_step_that_proves_it() -> None:
             assert "◆" not in d.text()
             await d.press("space")
             assert diagram.step == 6 and "◆" in d.text()
-            assert diagram.chronicle[6].event.changes[-1].field == "estimate"
+            assert diagram.step_log[6].event.changes[-1].field == "estimate"
             await d.press("space")
             assert diagram.step > there and "◆" not in d.text()
 

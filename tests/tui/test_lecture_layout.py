@@ -11,7 +11,7 @@ SIZES = [(100, 30), (120, 40)]
 
 
 def heights(screen):
-    panes = screen.query("#poster, #nodes, #events, #narration")
+    panes = screen.query("#large-picture, #nodes, #events, #narration")
     return {pane.id: pane.styles.height.value if pane.display else 0 for pane in panes}
 
 
@@ -26,7 +26,11 @@ async def sweep(name, size):
             screen.action_large()
             plain = heights(screen)
             screen.action_large()
-            assert (large["poster"], large["nodes"]) == (plain["poster"], plain["nodes"]) != (0, 0)
+            assert (
+                (large["large-picture"], large["nodes"])
+                == (plain["large-picture"], plain["nodes"])
+                != (0, 0)
+            )
             assert large["events"] >= min(plain["events"], EVENTS) > 0
             assert sum(large.values()) + 1 + screen.query_one("#verdicts").count() == size[1]
 
@@ -54,7 +58,7 @@ async def test_the_lanes_of_every_comparison_stay_in_sight(name, size):
         await d.press("L")
         board = d.app.screen.query_one("#board")
         for _ in lanes.play():
-            d.app.screen.say()
+            d.app.screen.redraw()
             await d.pilot.pause()
             assert board.rows >= size[1] // 2
             assert not any(board.line(row) for row in range(board.rows, board.count()))

@@ -13,7 +13,7 @@ from playground.tui.app import Playground
 from playground.tui.screens import menu_entries
 from playground.tui.screens.menu import EntryList
 from playground.tui.screens.menu_entries import FIRST, START, all_entries
-from playground.tui.screens.menu_preview import glimpse
+from playground.tui.screens.menu_preview import first_screen
 from tests.tui.driver import on_screen, playing, starting
 
 
@@ -52,13 +52,13 @@ async def test_the_menu_shows_the_first_screen_of_what_the_highlight_rests_on() 
 
 @on_screen
 async def test_on_a_small_screen_what_is_told_of_a_scenario_is_read_page_by_page() -> None:
-    glimpse.cache_clear()
+    first_screen.cache_clear()
     async with starting(Playground(), (80, 24)) as d:
         await d.type("dueling leaders")
         assert "read more" in d.text() and "First step:" not in d.text()
         await d.press("ctrl+down")
         assert "First step:" in d.text()
-        await d.until(lambda: glimpse.cache_info().currsize)
+        await d.until(lambda: first_screen.cache_info().currsize)
         await d.press(*["ctrl+down"] * 9)
         assert "m9   p1 > a3" in d.text()
         await d.press(*["ctrl+up"] * 9)

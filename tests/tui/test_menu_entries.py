@@ -11,7 +11,7 @@ from playground.catalog import comparisons, courses, protocol_index, scenarios
 from playground.text.styled_text import plain
 from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START, MenuEntry, all_entries, preview
-from playground.tui.screens.menu_preview import MESSAGES, NODES, glimpse
+from playground.tui.screens.menu_preview import MESSAGES, NODES, first_screen
 from playground.tui.screens.menu_search import search
 
 
@@ -53,13 +53,13 @@ def test_what_the_menu_proposes_to_type_finds_something(offered: list[MenuEntry]
 @pytest.mark.parametrize("every", [10, pytest.param(1, marks=pytest.mark.slow)])
 def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], every: int) -> None:
     for entry in [b for b in offered if b.kind == "scenario"][::every]:
-        seen = [plain(line) for line in glimpse(entry.name)]
+        seen = [plain(line) for line in first_screen(entry.name)]
         assert seen[:1] == ["The first screen:"] and len(seen) > 2, entry.name
         assert len(seen) <= NODES + MESSAGES + 4, entry.name
 
 
 def test_a_scenario_that_cannot_be_opened_has_none() -> None:
-    assert glimpse("consensus/none") == ()
+    assert first_screen("consensus/none") == ()
 
 
 def test_a_protocol_is_told_in_paragraphs_that_the_width_may_break(

@@ -36,7 +36,7 @@ async def test_a_duel_is_played_undone_broken_by_a_forgery_and_saved(home: Path)
             "forge Accept p2>a1,a2 n=(91,p2) value=B",
             "deliver Accept p2>a1,a2 n=(91,p2)",
         ):
-            assert d.play.commands.say(line) is None
+            assert d.play.commands.execute(line) is None
         await d.pilot.pause()
         assert "AGREEMENT is violated" in d.text()
         assert "Not a bug: the model excludes forged Accept" in d.text()
@@ -124,7 +124,7 @@ async def test_every_gesture_echoes_its_command_and_can_be_undone() -> None:
         d.play.action_next()
         start = d.session.state
         for line in GESTURES:
-            assert d.play.commands.say(line) is None, line
+            assert d.play.commands.execute(line) is None, line
             assert d.log()[-1].replace(" ", "") == line.replace(" ", "")
             assert d.step > start.step
             d.play.action_undo_all()
@@ -440,7 +440,7 @@ async def test_a_name_that_no_file_can_have_is_told(home: Path) -> None:
             "x" * 300: "xxx.toml can't be written: File name too long",
         }
         for name, told in names.items():
-            assert (d.play.commands.say(f"save {name}") or "").endswith(told)
+            assert (d.play.commands.execute(f"save {name}") or "").endswith(told)
             await d.press("w")
             await d.type(name)
             await d.press("enter", "escape")

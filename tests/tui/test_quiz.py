@@ -80,7 +80,7 @@ def test_a_fault_hides_this_question_and_later_narration(command):
     opened.session.say(command)
     assert DIVERGED in read(narrator) and "?" not in read(narrator) and not narrator.reveal()
     opened.playback.next()
-    assert [*map(plain, narrator.told())] == [DIVERGED]
+    assert [*map(plain, narrator.current_text())] == [DIVERGED]
     opened.session.say(f"goto {opened.playback.left}")
     assert narrator.open and DIVERGED not in read(narrator)
 

@@ -12,8 +12,8 @@ from playground.tui.app import Playground
 from playground.tui.dialogs.pages import node_page
 from playground.tui.gestures import step_show
 from playground.tui.session.narrator import sources
+from playground.tui.widgets.large_pictures import large_pictures
 from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.poster import poster
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.hues import Hues
@@ -94,7 +94,7 @@ async def test_a_lecture_shows_steps_one_after_another(monkeypatch: pytest.Monke
 @pytest.mark.parametrize(("columns", "rows"), [(20, 2), (20, 3), (30, 12), (100, 20)])
 def test_a_poster_stays_in_its_room_and_has_the_colours_of_values(columns: int, rows: int) -> None:
     log = Table(["slot", "p1", "p2"], [[1, "A", "A"], [2, "A", ""]])
-    lines = poster([(log, log)], columns, rows, Hues(["ask p1 Propose value=A"]))
+    lines = large_pictures([(log, log)], columns, rows, Hues(["ask p1 Propose value=A"]))
     assert rows // 2 < len(lines) <= rows
     assert all(length(row) <= columns for row in lines)
     assert any(tag == "on hue1" for row in lines for _, tag in row) == (rows > 2)

@@ -32,7 +32,7 @@ async def answered(d: Driver) -> None:
 
 
 def log(d: Driver) -> str:
-    return "\n".join(map(plain, d.play.query_one(Log)._told))
+    return "\n".join(map(plain, d.play.query_one(Log)._entries))
 
 
 @on_screen
@@ -116,7 +116,7 @@ async def test_keys_are_free_while_it_searches_and_esc_stops_it_at_once() -> Non
         await d.press("space")
         await d.command(LONG)
         await d.until(lambda: " queued" in d.text())
-        child = d.play.searching._hunter.pid
+        child = d.play.searching._worker.pid
         assert child is not None
         before = d.step
         await d.press("enter", "x")
@@ -146,8 +146,8 @@ async def test_a_search_whose_process_is_killed_is_a_sentence() -> None:
         await d.press("space")
         await d.command(LONG)
         await d.until(lambda: " queued" in d.text())
-        assert d.play.searching._hunter.pid is not None
-        os.kill(d.play.searching._hunter.pid, signal.SIGKILL)
+        assert d.play.searching._worker.pid is not None
+        os.kill(d.play.searching._worker.pid, signal.SIGKILL)
         await d.until(lambda: "lost" in d.notices())
         assert "the search is lost, since its process has ended by signal 9" in d.notices()
         assert "the search is lost" in log(d)
@@ -171,7 +171,7 @@ async def test_when_nothing_is_found_it_says_how_far_it_looked() -> None:
 async def test_a_goal_that_is_blocked_is_told_to_be() -> None:
     async with playing("commit/two_phase_commit") as d:
         for line in ("deliver Prepare *", "crash c"):
-            assert d.play.commands.say(line) is None
+            assert d.play.commands.execute(line) is None
         await d.command("reach decided recoveries=0 crashes=0 timers=1")
         await answered(d)
         assert "Unreachable from here within these bounds: decided." in d.text()
@@ -193,8 +193,8 @@ def test_a_search_that_makes_no_sense_is_refused_in_a_sentence(line: str, why: s
     @on_screen
     async def refused() -> None:
         async with playing() as d:
-            assert why in (d.play.commands.say(line) or "")
-            assert d.play.searching._hunter.pid is None
+            assert why in (d.play.commands.execute(line) or "")
+            assert d.play.searching._worker.pid is None
 
     refused()
 
@@ -307,7 +307,7 @@ async def test_only_where_all_decide_the_same_there_is_a_valence() -> None:
     async with playing(echo.__file__) as d:
         await asyncio.sleep(0.5)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
-        assert d.play.valence._thinker.pid is None
+        assert d.play.valence._worker.pid is None
 
 
 @with_valence
@@ -316,8 +316,8 @@ async def test_no_process_is_left_when_the_session_is() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
-        await d.until(lambda: " queued" in d.text() and d.play.valence._thinker.pid)
-        children = [d.play.searching._hunter.pid, d.play.valence._thinker.pid]
+        await d.until(lambda: " queued" in d.text() and d.play.valence._worker.pid)
+        children = [d.play.searching._worker.pid, d.play.valence._worker.pid]
         await d.press("m")
         assert d.where == "Menu"
         await d.until(lambda: not any(map(alive, children)))
@@ -336,7 +336,7 @@ def alive(pid: int | None) -> bool:
 async def test_searches_that_are_over_before_they_begin_leave_no_complaint() -> None:
     async with playing() as d:
         await d.press("space")
-        d.play.valence._think_soon()
+        d.play.valence._compute_soon()
         assert d.play.searching.search(LONG) is None
         d.app.workers.cancel_all()  # as an app does that ends
     gc.collect()

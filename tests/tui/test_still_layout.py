@@ -8,7 +8,7 @@ from textual.geometry import Region
 from playground.catalog import comparisons, scenarios
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground
-from playground.tui.screens.play_plan import Needs, Wishes, compact_plan, full_plan
+from playground.tui.screens.play_plan import LayoutChoices, Needs, compact_plan, full_plan
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(120, 40), (80, 24)]
@@ -52,7 +52,7 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
         queues = set()
         for tab, narration in product(tabs, (None, lambda _: 4, lambda _: 90)):
             companion = "cluster" if tab == "cluster" else "picture"
-            plan = planner(area, needs, Wishes(tab, narration, companion))
+            plan = planner(area, needs, LayoutChoices(tab, narration, companion))
             assert tab in plan and all(r.area and area.contains_region(r) for r in plan.values())
             assert not any(a.intersection(b).area for a, b in combinations(plan.values(), 2))
             assert sum(region.area for region in plan.values()) == area.area
@@ -62,7 +62,7 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
 
 def test_nodes_that_scroll_anyway_leave_room_for_the_diagram():
     needs = Needs(50, None, lambda _, most: min(25, most), 0, 55)
-    plan = full_plan(Region(0, 0, 120, 35), needs, Wishes("cluster", None, "cluster"))
+    plan = full_plan(Region(0, 0, 120, 35), needs, LayoutChoices("cluster", None, "cluster"))
     assert plan["diagram"].height >= 7 and plan["nodes"].height >= 4
 
 

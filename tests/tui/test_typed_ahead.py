@@ -21,7 +21,7 @@ from tests.tui.test_ending import ended, start
 @pytest.fixture(autouse=True)
 def unhurried(monkeypatch: pytest.MonkeyPatch) -> None:
     """A busy machine may take its time over a key."""
-    monkeypatch.setattr(typed_ahead, "PATIENCE", 60)
+    monkeypatch.setattr(typed_ahead, "TIMEOUT", 60)
 
 
 async def at_once(d: Driver, keys: str) -> None:
@@ -29,7 +29,7 @@ async def at_once(d: Driver, keys: str) -> None:
     for key in keys:
         name = "enter" if key == "\r" else _character_to_key(key)
         d.app.post_message(events.Key(name, key))
-    await d.until(lambda: not d.app._ahead and not d.app._under_way)
+    await d.until(lambda: not d.app._ahead and not d.app._busy)
 
 
 def test_a_command_that_a_terminal_brings_in_one_piece_is_that_command() -> None:
@@ -90,14 +90,14 @@ class Stuck(Static, can_focus=True):
 async def test_a_key_that_somebody_is_not_done_with_holds_up_the_next_one_for_a_moment(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(typed_ahead, "PATIENCE", 0.5)
+    monkeypatch.setattr(typed_ahead, "TIMEOUT", 0.5)
     async with playing("consensus/paxos") as d:
         begun = d.step
         stuck = Stuck()
         await d.play.mount(stuck)
         d.play.set_focus(stuck)
         d.app.post_message(events.Key("x", "x"))
-        while not d.app._under_way:
+        while not d.app._busy:
             await asyncio.sleep(0)
         d.play.set_focus(d.play.query_one(Queue))
         d.app.post_message(events.Key("s", "s"))

@@ -9,7 +9,7 @@ from playground.views.hues import Hues
 def duel() -> Hues:
     hues = Hues()
     for command in ("ask p1 Propose value=A", "deliver m1", "ask p2 Propose value=B"):
-        hues.hear(command)
+        hues.learn(command)
     return hues
 
 
@@ -29,4 +29,4 @@ def test_an_article_is_no_value_and_neither_is_a_part_of_a_word() -> None:
 
 def test_another_colour_is_told_once() -> None:
     hues = duel()
-    assert not hues.hear("ask p1 Propose value=A") and hues.hear("ask p3 Propose value=C")
+    assert not hues.learn("ask p1 Propose value=A") and hues.learn("ask p3 Propose value=C")

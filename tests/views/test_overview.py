@@ -10,7 +10,7 @@ from playground.session.session import Session
 from playground.text.styled_text import length, plain
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog
-from playground.views.overview import ZOOMS, Survey, overview_line, step_at, time_bar
+from playground.views.overview import ZOOMS, Overview, overview_line, step_at, time_bar
 from tests.helpers import played
 
 FAULTS = (
@@ -34,12 +34,12 @@ def session() -> Session:
 
 
 def test_a_row_counts_what_the_steps_of_it_tell(session: Session) -> None:
-    chronicle, survey = StepLog(session), Survey(session)
+    step_log, overview = StepLog(session), Overview(session)
     pids = session.world.rules.pids
-    for first in range(1, len(survey) + 1, 10):
-        last = min(first + 9, len(survey))
-        events = [chronicle[n].event for n in range(first, last + 1)]
-        span = survey.span(first, last)
+    for first in range(1, len(overview) + 1, 10):
+        last = min(first + 9, len(overview))
+        events = [step_log[n].event for n in range(first, last + 1)]
+        span = overview.span(first, last)
         own = Counter(e.pid for e in events if e.action in ("deliver", "ask", "fire", "recover"))
         assert dict(zip(pids, span.ran, strict=True)) == {pid: own[pid] for pid in pids}
         assert dict(span.counts).get("delivered", 0) == sum(e.action == "deliver" for e in events)
@@ -52,23 +52,23 @@ def test_who_is_down_and_what_is_cut_is_as_the_steps_tell_also_on_a_branch(
     session.say("goto 8")
     session.say("crash a3")
     session.say("cut p1>a2")
-    chronicle, survey = StepLog(session), Survey(session)
-    for n in range(1, len(survey) + 1):
-        span = survey.span(n, n)
+    step_log, overview = StepLog(session), Overview(session)
+    for n in range(1, len(overview) + 1):
+        span = overview.span(n, n)
         assert (span.down, span.cut[1]) == (
-            chronicle[n].down & (chronicle[n - 1].down if n > 1 else frozenset()),
-            chronicle[n].cut,
+            step_log[n].down & (step_log[n - 1].down if n > 1 else frozenset()),
+            step_log[n].cut,
         )
 
 
 def test_edits_are_counted() -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "edit m1 n=(9,p1)")
-    assert dict(Survey(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
+    assert dict(Overview(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
 
 
 def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> None:
-    survey = Survey(session)
-    told = [(m.sign, m.what) for m in survey.landmarks()]
+    overview = Overview(session)
+    told = [(m.sign, m.what) for m in overview.landmarks()]
     assert told[:6] == [
         ("✖", "a1 crashes"),
         ("═", "links are cut"),
@@ -78,10 +78,10 @@ def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> N
         ("!", "forged from p2"),
     ]
     session.say("bookmark end")
-    assert ("⚑", "bookmark end") in [(m.sign, m.what) for m in survey.landmarks()]
+    assert ("⚑", "bookmark end") in [(m.sign, m.what) for m in overview.landmarks()]
     session.say("goto 2")
     session.say("crash p1")
-    assert [m.sign for m in survey.landmarks()] == ["┴", "✖"]
+    assert [m.sign for m in overview.landmarks()] == ["┴", "✖"]
 
 
 @pytest.mark.parametrize("size", ZOOMS[1:])
@@ -89,9 +89,9 @@ def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> N
 def test_a_row_of_any_size_has_the_width_of_its_lanes(
     session: Session, size: int, columns: int
 ) -> None:
-    survey = Survey(session)
-    lanes = Lanes.fit(session.world.rules.pids, columns, len(survey))
-    line = overview_line(lanes, survey.span(1, min(size, len(survey))), size, 0)
+    overview = Overview(session)
+    lanes = Lanes.fit(session.world.rules.pids, columns, len(overview))
+    line = overview_line(lanes, overview.span(1, min(size, len(overview))), size, 0)
     assert plain(line)[lanes.left + lanes.x("p2")] in "│┊!█▏▎▍▌▋▊▉"
     assert "delivered" in plain(line)
 
@@ -100,10 +100,10 @@ def test_a_row_of_any_size_has_the_width_of_its_lanes(
 def test_the_bar_of_a_run_shows_now_and_leads_where_it_is_clicked(
     session: Session, columns: int
 ) -> None:
-    survey = Survey(session)
-    tip = len(survey)
+    overview = Overview(session)
+    tip = len(overview)
     for now in (0, 3, tip):
-        bar = time_bar(survey, now, now, columns)
+        bar = time_bar(overview, now, now, columns)
         assert length(bar) == columns
         assert step_at(plain(bar).index("●"), tip, columns) == pytest.approx(now, abs=tip / columns)
     assert (step_at(0, tip, columns), step_at(columns - 1, tip, columns)) == (0, tip)

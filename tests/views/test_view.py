@@ -19,8 +19,8 @@ from playground.views.diagram import StepLog, diagram_line
 from playground.views.preview import arrivals, preview, preview_lines
 from playground.views.view import (
     down_since,
+    explain_violation,
     happened,
-    judged,
     node_view,
     property_rows,
     queue_row,
@@ -123,7 +123,11 @@ def test_a_violation_with_something_outside_is_no_bug() -> None:
     assert "ballot 9 of p2 chose X" in agreement.why
     session.say("corrupt a3")  # which came too late to be blamed
     again = next(r for r in property_rows(session, words) if r.name == "agreement")
-    assert judged(again) == judged(agreement) == "not a bug: the model excludes forged Accept"
+    assert (
+        explain_violation(again)
+        == explain_violation(agreement)
+        == "not a bug: the model excludes forged Accept"
+    )
 
 
 def test_a_violation_with_nothing_outside_is_a_bug() -> None:
@@ -244,8 +248,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
     session = paxos(
         "ask p1 Propose value=A", "deliver m1", "drop m2", "crash a2", "cut {p1,a1} | {p2,a2,a3}"
     )
-    chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    drawn = [plain(diagram_line(lanes, chronicle[n], 5)) for n in range(1, 6)]
+    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
+    drawn = [plain(diagram_line(lanes, step_log[n], 5)) for n in range(1, 6)]
     assert drawn[0].split() == ["1", "●", "Propose", "A", *"││││", "sends", "m1", "m2", "m3"]
     assert "├─────────────┼────────m1──▶●" in drawn[1] and drawn[1].endswith("sends m4")
     assert "m2──× │" in drawn[2]
@@ -255,8 +259,8 @@ def test_the_diagram_draws_arrivals_losses_crashes_and_cuts() -> None:
 
 def test_a_cut_in_one_direction_is_drawn_from_lane_to_lane() -> None:
     session = paxos("cut a2>p2", "cut p1>a1", "heal p1>a1")
-    chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    rows = [plain(diagram_line(lanes, chronicle[n], 0)) for n in (1, 2, 3)]
+    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
+    rows = [plain(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3)]
     assert f"│             │◀{'═' * 12}╪{'═' * 13}│             │" in rows[0]
     assert f"│{'═' * 13}╪{'═' * 12}▶│             │" in rows[1]
     assert f"│{'─' * 13}┼{'─' * 12}▶│             │" in rows[2]
@@ -270,18 +274,18 @@ def test_the_lane_of_a_node_that_is_down_is_broken() -> None:
 
 def test_nothing_that_is_done_to_messages_mends_the_lane_of_a_node_that_is_down() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a1", "hold m1", "drop m1")
-    chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    hold, drop = (plain(diagram_line(lanes, chronicle[n], 0)) for n in (4, 5))
+    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
+    hold, drop = (plain(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
     assert hold.split()[1:4] == ["┊", "hold", "m1"]
     assert drop.split()[1].startswith("├") and "m1──× ┊" in drop
 
 
 def test_a_crash_in_the_middle_of_a_step_stands_where_it_happens() -> None:
     session = paxos("crash a1 after=1", "ask p1 Propose value=A", "deliver m1")
-    chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    planned, _, crashed = (plain(diagram_line(lanes, chronicle[n], 0)) for n in (1, 2, 3))
+    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
+    planned, _, crashed = (plain(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
     assert "✂ crash" in planned and "✖" not in planned
-    assert happened(chronicle[1].event) == "a1 will crash during its next step"
+    assert happened(step_log[1].event) == "a1 will crash during its next step"
     assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
@@ -295,19 +299,19 @@ def test_a_step_that_is_cut_short_afterwards_is_not_told_twice() -> None:
 
 def test_where_room_is_short_a_row_says_more_beside_its_last_sign() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m3", "crash a3")
-    chronicle, pids = StepLog(session), session.world.rules.pids
+    step_log, pids = StepLog(session), session.world.rules.pids
     wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
     for n, ends in ((1, "│  ask p1 "), (2, "▶●  Prepare "), (3, "✖ crash  crash a3")):
-        assert ends in plain(diagram_line(narrow, chronicle[n], 0))
-    rows = [plain(diagram_line(wide, chronicle[n], 0)) for n in (1, 2, 3)]
+        assert ends in plain(diagram_line(narrow, step_log[n], 0))
+    rows = [plain(diagram_line(wide, step_log[n], 0)) for n in (1, 2, 3)]
     notes = zip(rows, ("sends m1", "Prepare", "crash a3"), strict=True)
     assert len({row.index(note) for row, note in notes}) == 1  # all in one column
 
 
 def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
     session = paxos("ask p1 Propose value=something_long", "ask p2 Propose value=B")
-    chronicle, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
-    long, short = (plain(diagram_line(lanes, chronicle[n], 0, columns=119)) for n in (1, 2))
+    step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
+    long, short = (plain(diagram_line(lanes, step_log[n], 0, columns=119)) for n in (1, 2))
     assert "● Propose     │" in long and " ask p1 Propose value=somethin" in long
     assert long.endswith("value=something_long") and short.endswith("sends m4 m5 m6")
     assert "● Propose B   │" in short and "ask p2" not in short
@@ -323,14 +327,14 @@ def test_the_mark_of_the_present_gives_way_to_what_a_step_says() -> None:
 
 def test_the_chronicle_follows_the_line_when_it_branches() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
-    chronicle = StepLog(session)
-    assert chronicle[2].event.command == "deliver m1"
+    step_log = StepLog(session)
+    assert step_log[2].event.command == "deliver m1"
     session.say("undo")
-    assert chronicle[2].event.command == "deliver m1" and len(chronicle) == 2
+    assert step_log[2].event.command == "deliver m1" and len(step_log) == 2
     session.say("drop m1")
-    assert chronicle[2].event.command == "drop m1"
+    assert step_log[2].event.command == "drop m1"
     session.say("goto 1")
-    assert len(chronicle) == 2
+    assert len(step_log) == 2
 
 
 def test_a_step_is_told_in_a_sentence() -> None:

@@ -16,7 +16,7 @@ from textual.widgets import Input, Static
 from playground.forms.form import Form, FormField, Unfinished
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, visible
-from playground.tui.dialogs.modal import Over
+from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Buttons, Hints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks
@@ -55,7 +55,7 @@ BRIEF = 16
 """The hint length up to which fields get extra width."""
 
 
-class FormScreen(Over[None]):
+class FormScreen(Modal[None]):
     """A form dialog. On an error it stays open, keeps its values and shows the message."""
 
     CSS_PATH = "form_screen.tcss"
@@ -116,11 +116,11 @@ class FormScreen(Over[None]):
         own: Sequence[tuple[str, str, str]] = FREE
         if isinstance(entry, Picks):
             own = TURN if isinstance(entry, Dial) else MANY if entry.many else ONE
-        self.query_one(Hints).tell(*KEYS, *own)
+        self.query_one(Hints).set_content(*KEYS, *own)
 
     def _rows(self) -> list[FieldRow]:
         fields, used = self.form.fields, self._used
-        brief = all(len(f.wanted) <= BRIEF for f in fields if not f.choices)
+        brief = all(len(f.hint) <= BRIEF for f in fields if not f.choices)
         return [FieldRow(f, [*used.get(f.key, ()), *f.recent], brief) for f in fields]
 
     def _focus_first(self) -> None:
@@ -162,7 +162,7 @@ class FormScreen(Over[None]):
     def _check(self) -> None:
         problems = self.form.problems(self.filled)
         for row in self.query(FieldRow):
-            row.judge(problems.get(row.field.key))
+            row.show_problem(problems.get(row.field.key))
         spelled, notes = "", [*self._advice]
         try:
             try:
@@ -175,11 +175,11 @@ class FormScreen(Over[None]):
             pass  # already reported above
         except BadInput as error:
             notes = [line(("✗ ", "bad"), (visible(error.sentence), "bad"))]
-        said = [line((":", "dim"), (visible(each), "code")) for each in spelled.splitlines()]
+        commands = [line((":", "dim"), (visible(each), "code")) for each in spelled.splitlines()]
         lines = self.query_one("#spelled", Lines)
-        lines.styles.height = min(max(len(said), 1), 8)
-        lines.show(said)
-        self._notes(notes, len(said))
+        lines.styles.height = min(max(len(commands), 1), 8)
+        lines.show(commands)
+        self._notes(notes, len(commands))
 
     def _problem(self, sentence: str) -> None:
         self._notes([line(("✗ ", "bad"), (visible(sentence), "bad"))])
@@ -197,7 +197,7 @@ class FormScreen(Over[None]):
         self._noted = max(self._noted, prose.takes(notes, min(COLUMNS, self.app.size.width - 8)))
         prose.display = self._noted > 0
         prose.styles.height = max(min(self._noted, 8, room), min(self._noted, 2))
-        prose.say(notes)
+        prose.set_paragraphs(notes)
 
     def action_earlier(self) -> None:
         """Recall an earlier value of the focused text field."""
@@ -283,9 +283,9 @@ class FieldRow(Horizontal):
         entry.add_class("picks" if self.field.choices else "free")
         return entry
 
-    def judge(self, problem: str | None) -> None:
+    def show_problem(self, problem: str | None) -> None:
         self.hint.set_class(problem is not None, "-wrong")
-        text = f"✗ {problem}" if problem else "" if self.field.choices else self.field.wanted
+        text = f"✗ {problem}" if problem else "" if self.field.choices else self.field.hint
         self.hint.update(Content(visible(text)))  # which may take more lines, or fewer
         self.hint.tooltip = Content(clip(visible(text), 400)) if problem else None
 

@@ -14,7 +14,7 @@ from textual.screen import Screen
 from textual.widget import Widget
 from textual.widgets import Static
 
-from playground.tui.dialogs.modal import Over
+from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.nodes import Nodes
 
@@ -31,7 +31,7 @@ class Goal(NamedTuple):
     action: str
 
 
-class Jump(Over[str]):
+class Jump(Modal[str]):
     """The jump overlay. Returns the chosen target's action, or "" for none."""
 
     CSS_PATH = "jump.tcss"

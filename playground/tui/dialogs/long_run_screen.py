@@ -13,14 +13,14 @@ from textual.content import Content
 
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, visible
-from playground.tui.dialogs.modal import Over
+from playground.tui.dialogs.modal import Modal
 from playground.tui.keys.actions import key_of
 from playground.tui.widgets.lines import Lines
 
 if TYPE_CHECKING:
     from playground.session.long_run import LongTask
 
-PART, BREATH = 0.06, 0.01
+PART, PAUSE = 0.06, 0.01
 """The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 SHORT = 0.2
@@ -46,7 +46,7 @@ def soon(work: LongTask[Any]) -> bool:
     return work.over
 
 
-class LongRunScreen(Over[str]):
+class LongRunScreen(Modal[str]):
     """Runs a task with a progress bar. Returns its error message, or ""."""
 
     CSS_PATH = "long_run_screen.tcss"
@@ -70,8 +70,8 @@ class LongRunScreen(Over[str]):
     def on_mount(self) -> None:
         self.query_one("#running").border_title = Content(visible(self._work.heading))
         self.query_one("#progress", Lines).can_focus = False
-        self._tell()
-        self.set_timer(BREATH, self._go_on)
+        self._show_progress()
+        self.set_timer(PAUSE, self._go_on)
 
     def on_unmount(self) -> None:
         """End the task, so that its steps reach the journal even if the app exits."""
@@ -93,20 +93,20 @@ class LongRunScreen(Over[str]):
             except BadInput as error:
                 self._wrong = error.brief
             else:
-                self._tell()
+                self._show_progress()
         elif self.app.screen is self:
             self.dismiss(self._wrong)
             return
-        self.set_timer(BREATH, self._go_on)
+        self.set_timer(PAUSE, self._go_on)
 
-    def _tell(self) -> None:
+    def _show_progress(self) -> None:
         done, total = self._work.done, self._work.total
         new = done - self._first
         left = (perf_counter() - self._begun) * (total - done) / new if new else 0
-        told = f"{done:,} of {total:,} steps"
-        told += f", {left:.0f} s left" if left >= 1 else ""
+        text = f"{done:,} of {total:,} steps"
+        text += f", {left:.0f} s left" if left >= 1 else ""
         full = min(done * COLUMNS // max(total, 1), COLUMNS)
         bar: Line = line(("━" * full, "now"), ("─" * (COLUMNS - full), "frame"))
         self.query_one("#progress", Lines).show(
-            [line(told), bar, line(("esc ", "key"), *self._esc)]
+            [line(text), bar, line(("esc ", "key"), *self._esc)]
         )

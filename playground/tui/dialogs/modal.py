@@ -6,7 +6,7 @@ from textual.await_complete import AwaitComplete
 from textual.screen import ModalScreen, ScreenResultType
 
 
-class Over(ModalScreen[ScreenResultType]):
+class Modal(ModalScreen[ScreenResultType]):
     """A dialog that closes only once. Otherwise a queued second click or key press would also close
     the screen below it.
     """

@@ -27,7 +27,7 @@ from playground.values import replace
 from playground.views.moments import branches, changed
 from playground.views.node_rows import VariableRow, pane_error
 from playground.views.tree import branches_of, summary
-from playground.views.view import assumptions, judged, node_view, property_rows
+from playground.views.view import assumptions, explain_violation, node_view, property_rows
 
 SIGNS = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
@@ -102,7 +102,10 @@ def pane_help(pane: Widget | None) -> list[Item]:
     own = [b for k in kinds for b in vars(k).get("BINDINGS", ()) if isinstance(b, Binding)]
     keys = {" ".join(map(printed, b.key.split(","))): b.description for b in own}
     longest = max(map(len, keys), default=0) + 2
-    items += [Item(line((f"  {k:<{longest}}", "key"), told), "", 16) for k, told in keys.items()]
+    items += [
+        Item(line((f"  {k:<{longest}}", "key"), description), "", 16)
+        for k, description in keys.items()
+    ]
     return [*items, *map(_term, pane.terms if isinstance(pane, NarrationPane) else ())]
 
 
@@ -179,7 +182,7 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
         items.append(Item(head, value))
         if row.word == "violated":
             items.append(Item(line("    ", (visible(row.why), "bad")), value))
-            verdict = f"    {judged(row)}; enter goes to step {row.step}"
+            verdict = f"    {explain_violation(row)}; enter goes to step {row.step}"
             items.append(Item(line((verdict, "dim")), value))
         items.append(Item(line("    ", *prose(row.doc)), value))
     allowed = assumptions(session.world)
@@ -190,15 +193,15 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
     items.append(Item(line(("Messages ", "strong"), f"{spent['total']}: {kinds or 'none'}")))
     delays = f"{spent['delays']} message delays, {spent['stable_writes']} disk writes"
     items.append(Item(line(("Cost ", "strong"), delays)))
-    said = {*words.values(), *(["outside"] if outside else [])}
-    said |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
-    return [*items, *_terms([term for term in TERMS if term in said])]
+    used = {*words.values(), *(["outside"] if outside else [])}
+    used |= {"bivalent"} if "agreement" in words else set()  # the bar shows the valence then
+    return [*items, *_terms([term for term in TERMS if term in used])]
 
 
 def _terms(terms: Sequence[str]) -> list[Item]:
     title = line(("Glossary", "strong"), ("; enter plays an example", "dim"))
-    told = [_term(term) for term in terms]
-    return [Item(()), Item(title), *told] if told else []
+    items = [_term(term) for term in terms]
+    return [Item(()), Item(title), *items] if items else []
 
 
 def _term(term: str) -> Item:
@@ -235,9 +238,9 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     items += [Item(line(("◷ ", "warn"), str(t)), f":{t.command}") for t in view.timers]
     if view.decision:
         items.append(Item(line((view.outcome, "good"))))
-    told = session.state.told.get(pid)
-    if told is not None:
-        items.append(Item(line(("last output ", "dim"), f"{told.output} at step {told.step}")))
+    last = session.state.told.get(pid)
+    if last is not None:
+        items.append(Item(line(("last output ", "dim"), f"{last.output} at step {last.step}")))
     command = f"crash {pid}" if view.up else f"recover {pid}"
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
     if log := getattr(view.node, "__log__", list[str])():
@@ -253,8 +256,8 @@ def history_page(session: Session) -> list[Item]:
     items += [Item(cells, f":goto {where}", 16) for cells, where in branches(history)]
     items += [Item(()), Item(line(("Bookmarks; enter goes to one, b adds one", "strong")))]
     for name, (branch, step) in history.bookmarks.items():
-        told = line((f"  {name:<14}", "name"), (f" step {step} of branch {branch.number}", "dim"))
-        items.append(Item(told, f":goto {name}"))
+        text = line((f"  {name:<14}", "name"), (f" step {step} of branch {branch.number}", "dim"))
+        items.append(Item(text, f":goto {name}"))
     items += [Item(()), Item(line(("What changed", "strong")))]
     for name in ("0", *history.bookmarks):
         since = "the start" if name == "0" else name
@@ -265,8 +268,8 @@ def history_page(session: Session) -> list[Item]:
 
 def changes_page(session: Session, where: str, there: str) -> list[Item]:
     """Return the differences between two `goto` targets. Raises BadInput for an unknown one."""
-    told = [Item(cells) for cells in changed(session, where, there)]
-    return told or [Item(line("No differences."))]
+    items = [Item(cells) for cells in changed(session, where, there)]
+    return items or [Item(line("No differences."))]
 
 
 def _variable(row: VariableRow, value: object, before: object, names: int) -> list[Item]:

@@ -16,7 +16,7 @@ from textual.content import Content
 
 from playground.text.styled_text import Line, length, line, plain, visible, wrap
 from playground.text.terms import term_of
-from playground.tui.dialogs.modal import Over
+from playground.tui.dialogs.modal import Modal
 from playground.tui.widgets.bars import Buttons, Hints
 from playground.tui.widgets.lines import CursorLines, Lines
 
@@ -29,7 +29,7 @@ class Item(NamedTuple):
     indent: int = 4
 
 
-class PickScreen(Over[str]):
+class PickScreen(Modal[str]):
     CSS_PATH = "pick_screen.tcss"
     BINDINGS: ClassVar[list[BindingType]] = [
         Binding("enter", "choose", "choose", show=False),

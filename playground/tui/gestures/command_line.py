@@ -91,7 +91,7 @@ MOST = 12
 """The maximum number of completions."""
 
 
-class Sieve(Input):
+class FilterInput(Input):
     """The queue's filter, opened by `/`. It applies as you type; enter keeps it, esc clears it."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -101,11 +101,11 @@ class Sieve(Input):
 
     def __init__(self) -> None:
         super().__init__(
-            id="sieve", placeholder="accept p1>a2 · held · forged · down …", compact=True
+            id="queue-filter", placeholder="accept p1>a2 · held · forged · down …", compact=True
         )
 
     def open(self) -> None:
-        self.screen.add_class("-sifting")
+        self.screen.add_class("-filtering")
         self.focus()
 
     def action_close(self) -> None:
@@ -113,7 +113,7 @@ class Sieve(Input):
         self.action_keep()
 
     def action_keep(self) -> None:
-        self.screen.remove_class("-sifting")
+        self.screen.remove_class("-filtering")
         self.screen.query_one("#queue").focus()
 
 
@@ -212,7 +212,7 @@ def rows(session: Session) -> Iterator[Widget]:
     yield Horizontal(
         Static(":", id="colon"), CommandLine(lines_for(session), several=True), id="command-row"
     )
-    yield Horizontal(Static("/", id="slash"), Sieve(), id="sieve-row")
+    yield Horizontal(Static("/", id="slash"), FilterInput(), id="queue-filter-row")
     yield Completions(lines_for(session))
 
 

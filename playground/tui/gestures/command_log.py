@@ -16,7 +16,7 @@ from playground.views.view import happened
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
 
-TOLD = 8
+LISTED = 8
 """The most steps of one command that the log lists individually."""
 
 
@@ -36,31 +36,31 @@ class CommandLog(Part):
             )
             for event in past:
                 self.play.query_one(Log).command(visible(event.command))
-        self.play.opened.session.listeners.append(self._heard)
+        self.play.opened.session.listeners.append(self._on_command)
 
     def end(self) -> None:
         listeners = self.play.opened.session.listeners
-        if self._heard in listeners:
-            listeners.remove(self._heard)
+        if self._on_command in listeners:
+            listeners.remove(self._on_command)
 
-    def _heard(self, command: str) -> None:
-        if self.play.hues.hear(command):
+    def _on_command(self, command: str) -> None:
+        if self.play.hues.learn(command):
             for pane in self.play.query(Lines):
                 pane.notify_style_update()
         try:
-            log, chronicle = self.play.query_one(Log), self.play.query_one(SpaceTime).chronicle
+            log, step_log = self.play.query_one(Log), self.play.query_one(SpaceTime).step_log
         except NoMatches:  # the screen is being taken down
             return
         step = self.play.opened.session.state.step
         lines: list[Line] = [line(("> ", "now"), (visible(command), "code"))]
         if command.split()[0] in ("undo", "redo", "goto"):
             lines.append(line((f"  back at step {step}", "dim")))
-        elif step - self._logged > TOLD:
+        elif step - self._logged > LISTED:
             lines.append(line((f"  {step - self._logged} steps", "dim")))
         else:
             for number in range(self._logged + 1, step + 1):
-                event = chronicle[number].event
-                told = visible(happened(event))
-                lines.append(line((f"  {number} ", "dim"), told or visible(event.command)))
+                event = step_log[number].event
+                effects = visible(happened(event))
+                lines.append(line((f"  {number} ", "dim"), effects or visible(event.command)))
         self._logged = step
         log.add(*lines)

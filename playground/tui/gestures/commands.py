@@ -63,7 +63,7 @@ class Commands(Part):
             wrong = str(NothingToDo(self.play.auto.why_idle()) if idle else error)
             self.play.query_one(Log).add(line(("✗ ", "bad"), visible(wrong)))
             return wrong
-        self.tell_problem()
+        self.report_journal_error()
         if isinstance(command, c.UndoCommand | c.RedoCommand | c.GoToCommand):
             self.play.auto.pause()  # or a live run would continue at once
             self.play.sync()
@@ -92,7 +92,7 @@ class Commands(Part):
                 self.play.notice(wrong)
                 return
             taken = self.play.opened.session.state.step - first
-            self.tell_problem()
+            self.report_journal_error()
             if taken:
                 self.did(first)
             self.play.commands.done = self.play.opened.session.state, str(command)
@@ -109,7 +109,7 @@ class Commands(Part):
             return "found no step that keeps two decisions possible"
         return self.play.auto.why_idle()
 
-    def tell_problem(self) -> None:
+    def report_journal_error(self) -> None:
         """Report a journal write error, once."""
         problem = self.play.opened.journal.problem
         if problem != self._problem:
@@ -118,7 +118,7 @@ class Commands(Part):
 
     def act(self, command: c.Command | str) -> None:
         """Execute a command and show any error as a notification."""
-        if wrong := self.say(command) if isinstance(command, str) else self.do(command):
+        if wrong := self.execute(command) if isinstance(command, str) else self.do(command):
             self.play.notice(wrong)
 
     def act_on_all(self, lines: Sequence[str]) -> None:
@@ -140,7 +140,7 @@ class Commands(Part):
         )
 
         def over(_: str | None = None) -> None:
-            self.tell_problem()
+            self.report_journal_error()
             state = self.play.opened.session.state
             if state.step > before.step:
                 self.did(before.step)
@@ -160,7 +160,7 @@ class Commands(Part):
             waiting = long_run_screen.LongRunScreen(work)
             self.play.call_later(self.play.app.push_screen, waiting, over)
 
-    def say(self, typed: str) -> str | None:
+    def execute(self, typed: str) -> str | None:
         """Execute typed text like `do`. It may also be `save FILE`, `until CONDITION`, `changed
         MOMENT [MOMENT]`, a search, or the name of an action.
         """
@@ -170,9 +170,9 @@ class Commands(Part):
         try:
             return self.do(parse(typed))
         except BadInput as error:
-            return self._say_more(typed, error)
+            return self._execute_other(typed, error)
 
-    def _say_more(self, typed: str, error: BadInput) -> str | None:
+    def _execute_other(self, typed: str, error: BadInput) -> str | None:
         """Handle text that is not a session command. `error` is its parse error."""
         words = typed.split(maxsplit=1)
         if words[:1] == ["until"]:
@@ -194,10 +194,10 @@ class Commands(Part):
             return f"{typed!r} is incomplete; try {more!r}"
         return error.sentence
 
-    def run_until(self, wanted: str) -> str | None:
+    def run_until(self, condition: str) -> str | None:
         """Run until a condition holds. Return the error message if it is known quickly."""
-        ahead = until.looking(self.play.opened.session, wanted)
-        looking = long_run.LongTask(f"until {wanted}", until.PATIENCE, ahead)
+        ahead = until.looking(self.play.opened.session, condition)
+        looking = long_run.LongTask(f"until {condition}", until.PATIENCE, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
     @cached_property

@@ -37,10 +37,10 @@ class Dialogs(Part):
     ) -> None:
         """Open a form, with `look` previewing its effect. A live run waits while it is open."""
         session = self.play.opened.session
-        make, say = partial(maker, session), self.play.commands.say
+        make, submit = partial(maker, session), self.play.commands.execute
         try:
             screen = form_screen.FormScreen(
-                make, say, values or {}, look, self._used, self.play.narrator.exercise
+                make, submit, values or {}, look, self._used, self.play.narrator.exercise
             )
         except BadInput as error:
             self.play.notice(error.sentence)

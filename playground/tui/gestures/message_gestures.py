@@ -72,23 +72,23 @@ class MessageGestures(Part):
         self.play.show_effect_anew()
 
     def action_fold(self) -> None:
-        self.sift(fold=not self._queue().folded)
+        self.set_filter(fold=not self._queue().folded)
 
     async def action_filter(self) -> None:
         self.play.panes.show_queue()
         await self.play.ready_to_type()
-        self.play.query_one(entry.Sieve).open()
+        self.play.query_one(entry.FilterInput).open()
 
     def show_all(self) -> None:
         """Clear the queue's filter, folding and marks."""
         self._queue().unmark()
-        for sieve in self.play.query(entry.Sieve):
-            sieve.value = ""
-        self.sift("", fold=False)
+        for field in self.play.query(entry.FilterInput):
+            field.value = ""
+        self.set_filter("", fold=False)
 
-    def sift(self, words: str | None = None, fold: bool | None = None) -> None:
+    def set_filter(self, words: str | None = None, fold: bool | None = None) -> None:
         """Filter the queue by `words`; with `fold`, show only the oldest message of each kind."""
-        self._queue().sift(words, fold)
+        self._queue().set_filter(words, fold)
         self.play.show_effect_anew()
 
     def action_edit(self) -> None:
@@ -111,7 +111,7 @@ class MessageGestures(Part):
         diagram = self.pane(SpaceTime)
         if not (diagram.has_focus and diagram.step):
             return None
-        event = diagram.chronicle[diagram.step].event
+        event = diagram.step_log[diagram.step].event
         return event if event.envelope else None
 
     def _arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
@@ -123,8 +123,8 @@ class MessageGestures(Part):
         for dst, found in (
             a for each in commands for a in arrivals(self.play.opened.session, each)
         ):
-            told = preview_lines(found)
-            effects = tuple(part for part in told if part and part[0][0] in ("→ ", "! "))
+            preview = preview_lines(found)
+            effects = tuple(part for part in preview if part and part[0][0] in ("→ ", "! "))
             alike.setdefault(effects, []).append(dst)
         lines: list[Line] = []
         for (first, *rest), dsts in alike.items():

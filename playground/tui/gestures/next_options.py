@@ -21,4 +21,4 @@ def what_else(opened: OpenSession) -> list[Line]:
         ("fire", f"{fires}: {', '.join(timers)}", bool(timers)),
         ("ask", "submits a request", True),
     ]
-    return [line((f"{key_of(id)} ", "key"), visible(told)) for id, told, can in possible if can]
+    return [line((f"{key_of(id)} ", "key"), visible(text)) for id, text, can in possible if can]

@@ -36,8 +36,8 @@ class Saving(Part):
     def open_form(self) -> None:
         field = free("path", "file", self._unused_name(), "a .toml file", _required)
         form = Form("save as a scenario", (field,), lambda v: f"save {v.get('path', '')}")
-        say = self.play.commands.say
-        self.play.app.push_screen(FormScreen(lambda _: form, say, {}, self._warning))
+        submit = self.play.commands.execute
+        self.play.app.push_screen(FormScreen(lambda _: form, submit, {}, self._warning))
 
     def save(self, name: str) -> str | None:
         """Save under this name; return the error, if it is known at once."""

@@ -113,7 +113,7 @@ class ScriptGestures(Part):
             stopped = f"stopped after {steps}; this step of the script is incomplete"
             self._next_failed(first, wrong or stopped)
             return
-        failed = self.play.narrator.heard(played)
+        failed = self.play.narrator.record(played)
         failed += (
             [] if self.play.opened.scripted else [e for e in self.play.opened.end() if not e.ok]
         )

@@ -54,7 +54,7 @@ class Searching(Part):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
-        self._hunter = host.current.search_worker()
+        self._worker = host.current.search_worker()
         self._search: BackgroundSearch | None = None  # running
         self._offer: BackgroundSearch | None = None  # finished but not yet shown
 
@@ -96,8 +96,8 @@ class Searching(Part):
         elif len(pieces) == 1:
             self.play.commands.act(f"show {pieces[0].name}")
         else:
-            told = [(_piece(p), f":show {p.name}") for p in pieces]
-            items = [pick_screen.Item(cells, command, 21) for cells, command in told]
+            entries = [(_piece(p), f":show {p.name}") for p in pieces]
+            items = [pick_screen.Item(cells, command, 21) for cells, command in entries]
             self.play.dialogs.page("showpieces", items)
 
     @property
@@ -106,11 +106,11 @@ class Searching(Part):
 
     async def close(self) -> None:
         self._search = None
-        await self._hunter.close()
+        await self._worker.close()
 
     def stop_search(self) -> None:
         search, self._search = self._search, None
-        self._hunter.kill()
+        self._worker.kill()
         if search is not None:
             seen = search.progress
             far = (
@@ -118,12 +118,12 @@ class Searching(Part):
             )
             if seen and search.aim.verb == "fuzz":
                 far = f" after {seen.states:,} steps"
-            self._tell_log(f"stopped{far}")
+            self._log(f"stopped{far}")
             self.play.notice(f"Search stopped{far}.", wrong=False)
         self.play.show_title()
 
     @property
-    def told(self) -> str:
+    def status(self) -> str:
         """The search's status for the title bar, or ""."""
         brief = self.play.outer_size.width < TABBED[0]
         if self._offer is not None:
@@ -146,28 +146,28 @@ class Searching(Part):
 
     async def _pursue(self, search: BackgroundSearch, request: SearchTask) -> None:
         try:
-            told = await self._hunter.ask(request, partial(self._seen, search))
+            update = await self._worker.ask(request, partial(self._seen, search))
         except Lost as error:
             if self._search is search and not self.play.gone:
                 self._search = None
-                self._tell_log(error.sentence)
+                self._log(error.sentence)
                 self.play.notice(error.sentence)
                 self.play.show_title()
             return
         if self._search is not search or self.play.gone:
             return
         self._search = None
-        if told.kind == "wrong":
-            self._tell_log(told.what)
-            self.play.notice(told.what)
+        if update.kind == "wrong":
+            self._log(update.what)
+            self.play.notice(update.what)
         else:
-            search.answer = told.what
-            self._tell_log(told.what.head)
+            search.answer = update.what
+            self._log(update.what.head)
             self._offer = search
             if self._is_idle_at(search):
                 self._show_offer(search)
             else:
-                self.play.notice(f"{told.what.head} S shows the result.", wrong=False)
+                self.play.notice(f"{update.what.head} S shows the result.", wrong=False)
         self.play.show_title()
 
     def _seen(self, search: BackgroundSearch, progress: Progress) -> None:
@@ -175,7 +175,7 @@ class Searching(Part):
             search.progress = progress
             self.play.show_title()
 
-    def _tell_log(self, sentence: str) -> None:
+    def _log(self, sentence: str) -> None:
         self.play.query_one(Log).add(line(("  ", ""), (visible(sentence), "dim")))
 
     def _is_idle_at(self, search: BackgroundSearch) -> bool:
@@ -183,7 +183,7 @@ class Searching(Part):
         history = self.play.opened.session.history
         here = (history.branch, history.step) == (search.branch, search.step)
         front = self.play.lecture or self.play
-        typing = front.has_class("-typing") or front.has_class("-sifting")
+        typing = front.has_class("-typing") or front.has_class("-filtering")
         return here and self.play.app.screen is front and not typing
 
     def _show_offer(self, search: BackgroundSearch) -> None:
@@ -228,10 +228,10 @@ def answer_page(answer: SearchReport) -> list[Item]:
             "steps through it. Or choose a step:",
         )
         items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
-    for number, (command, told) in enumerate(zip(answer.lines, answer.told, strict=True), 1):
+    for number, (command, text) in enumerate(zip(answer.lines, answer.told, strict=True), 1):
         head = line((f"{number:>3} ", "now"), (visible(command), "code"))
         items.append(pick_screen.Item(head, str(number), 4))
-        items.append(pick_screen.Item(line("    ", (visible(told), "dim")), str(number), 4))
+        items.append(pick_screen.Item(line("    ", (visible(text), "dim")), str(number), 4))
     return items
 
 

@@ -33,9 +33,9 @@ class Valence(Part):
 
     def __init__(self, play: Play) -> None:
         super().__init__(play)
-        self._thinker = host.current.search_worker()
+        self._worker = host.current.search_worker()
         self._known: dict[tuple[int, int], str] = {}
-        self._thinking = False
+        self._computing = False
         self._resting: Timer | None = None
 
     def soon(self) -> None:
@@ -48,11 +48,11 @@ class Valence(Part):
             return
         words = self._known.get(self._here)
         self.play.show_valence(words or "valence …")
-        if words is None and not self._thinking:
-            self._resting = self.play.set_timer(IDLE, self._think_soon)
+        if words is None and not self._computing:
+            self._resting = self.play.set_timer(IDLE, self._compute_soon)
 
     async def close(self) -> None:
-        await self._thinker.close()
+        await self._worker.close()
 
     @property
     def _decides(self) -> bool:
@@ -70,26 +70,26 @@ class Valence(Part):
         history = self.play.opened.session.history
         return history.branch.owner(history.step).number, history.step
 
-    def _think_soon(self) -> None:
+    def _compute_soon(self) -> None:
         """Start the computation, but not during a long command, whose states are not on screen."""
         if any(isinstance(s, long_run_screen.LongRunScreen) for s in self.play.app.screen_stack):
-            self._resting = self.play.set_timer(IDLE, self._think_soon)
+            self._resting = self.play.set_timer(IDLE, self._compute_soon)
             return
-        self._thinking = True
-        self.play.in_background(self._think)
+        self._computing = True
+        self.play.in_background(self._compute)
 
-    async def _think(self) -> None:
+    async def _compute(self) -> None:
         """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
             request = job.SearchTask(self.play.searching.moment())
-            told = await asyncio.wait_for(self._thinker.ask(request), LONGEST)
-            words = told.what if told.kind == "valence" else "valence ?"
+            update = await asyncio.wait_for(self._worker.ask(request), LONGEST)
+            words = update.what if update.kind == "valence" else "valence ?"
         except (TimeoutError, BadInput):
-            self._thinker.kill()
+            self._worker.kill()
             words = "valence ?"
         self._known[here] = words
-        self._thinking = False
+        self._computing = False
         if self.play.gone:
             return
         if here == self._here:

@@ -50,7 +50,7 @@ class ViewGestures(Part):
             view = node_view(nodes.pid, None, session.state)
             text = "\n".join(f"{view.pid}.{row.name} = {row.now}" for row in view.fields)
         elif diagram.has_focus and diagram.step:
-            text = diagram.chronicle[diagram.step].event.command
+            text = diagram.step_log[diagram.step].event.command
         elif self.play.query_one(Log).has_focus or not flights:
             step = session.state.step
             past = session.past(range(max(1, step - COPIED + 1), step + 1))
@@ -141,7 +141,7 @@ class ViewGestures(Part):
             title = f"what {queue.flight.name} would do · {found.title}"
             lines = preview_lines(found, columns)
         elif diagram.step:
-            title, lines = diagram.told(columns)
+            title, lines = diagram.describe(columns)
         else:
             self.play.notice("there is no step to trace yet")
             return

@@ -281,7 +281,7 @@ COMPARE: tuple[UserAction, ...] = (
                "Scroll the lane's diagram left."),
     UserAction("view.nodes_right", "sideways(1)", "ctrl+right,shift+right", "nodes right",
                "Scroll the lane's diagram right."),
-    UserAction("view.narration", "told", "M", "narration",
+    UserAction("view.narration", "narration", "M", "narration",
                "Maximise the narration, or restore the lanes.", 46),
     UserAction("view.lecture", "lecture", "L", "lecture",
                "Present to an audience; ? lists the keys there.", 9),
@@ -313,17 +313,17 @@ COURSE: tuple[UserAction, ...] = (
 )  # fmt: skip
 
 
-def suited(timing: str, scripted: bool, liars: bool = False) -> list[UserAction]:
+def suited(timing: str, scripted: bool, byzantine: bool = False) -> list[UserAction]:
     """Return the play actions with footer priorities adapted to the model and the session.
 
     Ending a round, advancing time and corrupting a node move to the front where they apply.
     """
-    wanted = {"rounds": "tick", "timed": "advance"}.get(timing)
+    time_action = {"rounds": "tick", "timed": "advance"}.get(timing)
     found = []
     for action in PLAY:
-        if action.id == wanted:
+        if action.id == time_action:
             action = replace(action, footer=82)
-        elif action.id == "corrupt" and liars:
+        elif action.id == "corrupt" and byzantine:
             action = replace(action, footer=81 if scripted else 68, label="traitor")
         elif action.id == "next" and not scripted:
             action = replace(action, label="step")

@@ -101,13 +101,13 @@ class WatchedLecture(Watching, LectureView):
     def running(self) -> str:
         return self.here.look.running
 
-    def say(self) -> None:
+    def redraw(self) -> None:
         look = self.here.look
         self.panes.alone, self.panes.with_nodes = cast(Alone, look.alone), look.nodes
         self.selecting = look.selected is not None
         if look.selected is not None:
             self.query_one(Queue).choose(look.selected)
-        super().say()
+        super().redraw()
 
 
 class WatchedComparison(Watching, ComparisonView):
@@ -129,7 +129,7 @@ class WatchedComparison(Watching, ComparisonView):
         _adopt(self, here, now.look)
         self.here = here
         self._pictured = here.look.pictures
-        self.say()
+        self.redraw()
         return True
 
 
@@ -152,7 +152,7 @@ class Audience(Screen[None]):
         yield Prose(id="waiting")
 
     def on_mount(self) -> None:
-        self.query_one(Prose).say([line("The lecture has not begun.")])
+        self.query_one(Prose).set_paragraphs([line("The lecture has not begun.")])
         self.set_interval(PACE, self._follow)
 
     async def _follow(self) -> None:
@@ -174,7 +174,7 @@ class Audience(Screen[None]):
             await self._wait(f"This part of the lecture can't be followed: {error.sentence}")
 
     async def _wait(self, why: str) -> None:
-        self.query_one(Prose).say([line(visible(why))])
+        self.query_one(Prose).set_paragraphs([line(visible(why))])
         if self.app.screen is not self:
             await self.app.pop_screen()
 

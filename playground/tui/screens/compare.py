@@ -38,8 +38,8 @@ from playground.tui.session.narrator import (
     recap,
     sources,
 )
+from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons, KeyBar, Title, TwoEnds
-from playground.tui.widgets.ground import take
 from playground.tui.widgets.lane import LaneState, LaneView
 from playground.tui.widgets.lines import FRAME
 from playground.tui.widgets.prose import NarrationPane, Prose
@@ -67,7 +67,7 @@ FOR_ONE = frozenset({*HISTORY, "until", "save", "changed", *VERBS})
 """Commands that work only in a single lane."""
 
 SMALL = (60, 16)
-BARS, LEAST_TOLD, LEAST_LANE = 2, 4, 6
+BARS, LEAST_NARRATION, LEAST_LANE = 2, 4, 6
 """The rows of the title and footer, and the minimum heights of the narration and of a lane."""
 
 FRAMED = 2
@@ -108,7 +108,7 @@ class Compare(QuizScreen, CommandScreen):
 
     def compose(self) -> ComposeResult:
         yield Title()
-        with Container(id="told"):
+        with Container(id="upper"):
             yield NarrationPane("narration")
             yield Prose(id="differences", indent=2, title="differences")
         with Horizontal(id="lanes"):
@@ -133,8 +133,8 @@ class Compare(QuizScreen, CommandScreen):
         self.set_class(rows >= TALL and self._diagrams_fit(columns), "-tall")
         self.set_class(rows >= TALLER, "-taller")
         sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
-        self.query_one("#too-small", Prose).say([line(sentence)])
-        self.query_one("#differences", Prose).say(self._differences())
+        self.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
+        self.query_one("#differences", Prose).set_paragraphs(self._differences())
         self.call_after_refresh(self._arrange)  # once the lines are wrapped
 
     def _diagrams_fit(self, columns: int) -> bool:
@@ -148,26 +148,26 @@ class Compare(QuizScreen, CommandScreen):
         pane, apart = self.query_one("#story", Prose), self.query_one("#differences", Prose)
         if not pane.columns:
             return  # there was no layout yet
-        rows, told = self.size.height - BARS, self.query_one("#told")
-        lanes = 0 if self.has_class("-told") else max(rows // 3, LEAST_LANE)
-        tale, differing = pane.count() + FRAMED, apart.count() + FRAMED
+        rows, top = self.size.height - BARS, self.query_one("#upper")
+        lanes = 0 if self.has_class("-narration-only") else max(rows // 3, LEAST_LANE)
+        narration_rows, differing = pane.count() + FRAMED, apart.count() + FRAMED
         if self.has_class("-alone"):  # one above the other
             verdicts = min(differing, len(self._lanes) + 1 + FRAMED, rows // 2)
-            tale = max(min(tale, rows - verdicts), LEAST_TOLD)
-            if tale + differing + lanes > rows:
+            narration_rows = max(min(narration_rows, rows - verdicts), LEAST_NARRATION)
+            if narration_rows + differing + lanes > rows:
                 differing = verdicts
-            if rows - tale - differing < LEAST_TOLD:  # too little is left for a lane
-                differing = rows - tale
-            take(pane, tale)
-            take(told, tale + differing if lanes else None)
+            if rows - narration_rows - differing < LEAST_NARRATION:  # too little is left for a lane
+                differing = rows - narration_rows
+            set_height(pane, narration_rows)
+            set_height(top, narration_rows + differing if lanes else None)
         else:
             pane.styles.height = "100%"
             if not self.has_class("-tall"):  # the lanes show the same, and need the room
                 differing = min(differing, rows // 3)
             most = rows - max(rows * 2 // 5, LEAST_LANE)
-            take(
-                told,
-                max(rows // 4, min(max(tale, differing), most)) if lanes else None,
+            set_height(
+                top,
+                max(rows // 4, min(max(narration_rows, differing), most)) if lanes else None,
             )
 
     @property
@@ -189,7 +189,7 @@ class Compare(QuizScreen, CommandScreen):
             lane.sync(index == self.chosen)
         where = f"{side_by_side.done} of {side_by_side.total}"
         title = visible(side_by_side.comparison.title)
-        self.query_one("#title", TwoEnds).tell(
+        self.query_one("#title", TwoEnds).set_content(
             line((f" {title}", "strong"), (" · side by side", "dim")),
             line((f"step {where} ", "")),
         )
@@ -198,9 +198,9 @@ class Compare(QuizScreen, CommandScreen):
         hint = next_one(self.following) if over else ""
         if self.narrator.open:
             hint = how_to_answer(self.narrator, key_of("next", COMPARE))
-        pane.say(self._narration(), about=hint)
+        pane.set_paragraphs(self._narration(), about=hint)
         pane.entitle(f"narration · {where}", pane.more)
-        self.query_one("#differences", Prose).say(self._differences())
+        self.query_one("#differences", Prose).set_paragraphs(self._differences())
         self._arrange()
         if self.place is not None or self.narrator.lectured:
             leading.lead_lanes(self.place, side_by_side, self.narrator)
@@ -216,16 +216,16 @@ class Compare(QuizScreen, CommandScreen):
             return [*about, *sources(comparison.seeds)]
         row = self.side_by_side.rows[-1]
         if self.narrator.withheld:
-            return self.narrator.told()
-        told = [
+            return self.narrator.current_text()
+        lines = [
             *recap(comparison, row.number),
             *map(bright, paragraphs(row.say)),
             *asked(self.narrator),
         ]
         if self.side_by_side.done == self.side_by_side.total:
-            told += [line(("End of the script. ", "strong"), "Continue on your own.")]
+            lines += [line(("End of the script. ", "strong"), "Continue on your own.")]
         done = [each for each in comparison.step[row.number - 1].do if "$" not in each]
-        return [*told, line((visible(" · ".join(done)), "dim"))] if done else told
+        return [*lines, line((visible(" · ".join(done)), "dim"))] if done else lines
 
     def _differences(self) -> list[Line]:
         if not self.side_by_side.rows:
@@ -277,9 +277,9 @@ class Compare(QuizScreen, CommandScreen):
             self.narrator.ask_anew(row.number)
         self.sync()
         if self.narrator.left is None and self.side_by_side.done == self.side_by_side.total:
-            self._tell_end()
+            self._check_end()
 
-    def _tell_end(self) -> None:
+    def _check_end(self) -> None:
         """Warn about each final expectation that a lane does not meet."""
         for name, e in (each for each in self.side_by_side.end() if not each[1].ok):
             self.warn(f"{name}: expected {e.what} = {e.expected}, but got {e.got}")
@@ -299,7 +299,7 @@ class Compare(QuizScreen, CommandScreen):
         if wrong := self.advance(line):
             self.warn(wrong)
 
-    def _tell(self, sentence: str) -> None:
+    def _inform(self, sentence: str) -> None:
         self.notify(sentence, markup=False)
 
     def action_next(self) -> None:
@@ -319,7 +319,7 @@ class Compare(QuizScreen, CommandScreen):
     def action_return(self) -> None:
         """Undo everything since the script was left."""
         if self.narrator.left is None:
-            self._tell("this run already follows the script")
+            self._inform("this run already follows the script")
         while self.narrator.left is not None:
             self.side_by_side.back()
         self.sync()
@@ -341,14 +341,14 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_scroll(self, by: int) -> None:
         """Scroll the selected lane, or the narration if it is maximised."""
-        if self.has_class("-told"):
+        if self.has_class("-narration-only"):
             self.query_one("#story", Prose).action_move(by)
         else:
             self._lanes[self.chosen].query_one(LaneState).action_move(by)
 
-    def action_told(self) -> None:
+    def action_narration(self) -> None:
         """Toggle between all panes and only the narration and differences."""
-        self.toggle_class("-told")
+        self.toggle_class("-narration-only")
         self._arrange()
 
     def action_sideways(self, by: int) -> None:
@@ -357,9 +357,9 @@ class Compare(QuizScreen, CommandScreen):
 
     def action_copy(self) -> None:
         """Copy the narration and the differences to the clipboard."""
-        told = [plain(each) for each in (*self._narration(), *self._differences())]
-        self.app.copy_to_clipboard("\n".join(told))
-        self._tell("copied the narration and the differences")
+        lines = [plain(each) for each in (*self._narration(), *self._differences())]
+        self.app.copy_to_clipboard("\n".join(lines))
+        self._inform("copied the narration and the differences")
 
     def action_open(self) -> None:
         """Open the selected lane as a session of its own."""

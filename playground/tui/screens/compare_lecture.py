@@ -17,8 +17,8 @@ from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES
 from playground.tui.screens.presenter import Presenter
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.leading import lead_lanes
+from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.board import Board
-from playground.tui.widgets.ground import take
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.prose import Prose
 from playground.views.pictures import Drawings, drawings, stacked
@@ -57,13 +57,13 @@ class ComparisonView(Presenter):
 
     def on_mount(self) -> None:
         self.query_one("#notes-pane").can_focus = False
-        self.say()
+        self.redraw()
 
     def on_screen_resume(self) -> None:
         """Redraw, since a long command may have run behind a progress dialog."""
-        self.call_after_refresh(self.say)
+        self.call_after_refresh(self.redraw)
 
-    def say(self) -> None:
+    def redraw(self) -> None:
         lanes = self.side_by_side
         noted = lanes.comparison.step[lanes.done - 1].notes if lanes.done else ""
         place = f"{lanes.done} of {lanes.total}"
@@ -78,9 +78,9 @@ class ComparisonView(Presenter):
         if self._shows_pictures(table):
             each = (columns - 2) // len(self.side_by_side.sessions) - 2
             needed = 2 + max(len(stacked(lane, each)) for lane in self._pictures().values())
-        said = min(self._narrate(min(rest * 2 // 5, rest - needed)), rest - least)
-        take(self.query_one(Narration), said)
-        rest -= said
+        height = min(self._narrate(min(rest * 2 // 5, rest - needed)), rest - least)
+        set_height(self.query_one(Narration), height)
+        rest -= height
         acting = (self.typing or self.narrator.left is not None) and not self.has_class("-small")
         listed = max(min(rest // 2, rest - needed), rest // 3) if acting else 0
         self._list_messages(listed)
@@ -88,18 +88,18 @@ class ComparisonView(Presenter):
         if self._shows_pictures(table):
             board.draw(self._pictures(), room, self.hues)
         else:
-            board.tell([*self.side_by_side.sessions], table, room)
+            board.set_content([*self.side_by_side.sessions], table, room)
 
     def _narrate(self, most: int) -> int:
         """Show the narration, in large letters if they fit in `most` rows; return its height."""
         narration, script = self.query_one(Narration), self.side_by_side.comparison
         if self.narrator.withheld:
-            narration.report(self.narrator.told(), self.app.size.width)
+            narration.report(self.narrator.current_text(), self.app.size.width)
             return narration.count()
-        told = self.asking(self.narrator.told())
+        text = self.asking(self.narrator.current_text())
         if not self.side_by_side.done and any(step.ask for step in script.step):
-            told = self.title_page(script.title)
-        return narration.tell(told, self.app.size, most, self._large and not self.typing)
+            text = self.title_page(script.title)
+        return narration.set_content(text, self.app.size, most, self._large and not self.typing)
 
     def _list_messages(self, rows: int) -> None:
         pane, lanes = self.query_one("#traffic", Board), self.side_by_side
@@ -111,7 +111,7 @@ class ComparisonView(Presenter):
                 for name, session in lanes.sessions.items()
             }
             pane.list_messages(listed, self.app.size.width)
-            take(pane, rows)
+            set_height(pane, rows)
 
     def _shows_pictures(self, table: VerdictTable) -> bool:
         """Return whether to show pictures, which is the default when all verdicts are equal."""
@@ -143,8 +143,8 @@ class CompareLecture(ComparisonView):
         yield from super().compose()
         yield from self.command_rows()
 
-    def say(self) -> None:
-        super().say()
+    def redraw(self) -> None:
+        super().redraw()
         look = self.look._replace(pictures=self._pictured)
         lead_lanes(self.place, self.side_by_side, self.narrator, look)
 
@@ -153,7 +153,7 @@ class CompareLecture(ComparisonView):
 
     def execute(self, typed: str) -> str | None:
         wrong = self._compare.execute(typed)
-        self.say()
+        self.redraw()
         return wrong
 
     async def borrow(self, action: str) -> None:
@@ -162,7 +162,7 @@ class CompareLecture(ComparisonView):
             self.query_one(CommandLine).fill(TYPED_FOR_LANES[action])
         elif action == "return":
             self._compare.action_return()
-            self.say()
+            self.redraw()
         elif wrong := self.execute("undo" if action == "undo_all" else action):
             self.warn(wrong)
 
@@ -170,7 +170,7 @@ class CompareLecture(ComparisonView):
         """Toggle between the lanes' pictures and their verdicts."""
         if any(each.protocol.pictures for each in self.side_by_side.sessions.values()):
             self._pictured = not self._shows_pictures(verdict_table(self.side_by_side))
-            self.say()
+            self.redraw()
         else:
             super().action_picture()
 
@@ -179,23 +179,23 @@ class CompareLecture(ComparisonView):
         if self.has_class("-blank"):
             self.action_blank()
         elif self.narrator.reveal():
-            self.say()
+            self.redraw()
             self._wait_again()
         elif self.ahead:
             if wrong := self._compare.advance():
                 self._stop()
                 self.warn(wrong)
-            self.say()
+            self.redraw()
             self._wait_again()
         elif not self.go_on():
             self._stop()
-            self.tell(f"end of the script; {key_of('leave', LECTURE)} leaves the lecture")
+            self.inform(f"end of the script; {key_of('leave', LECTURE)} leaves the lecture")
 
     def action_back(self) -> None:
         if self.has_class("-blank"):
             self.action_blank()
         elif self.side_by_side.back():
-            self.say()
+            self.redraw()
         else:
             self.go_back()
 

@@ -18,8 +18,8 @@ from playground.tui.keys.actions import COURSE, PLAY, bindings
 from playground.tui.keys.borrowed import action_for
 from playground.tui.lazy import later
 from playground.tui.screens.command_screen import CommandScreen
+from playground.tui.widgets.backdrop import Backdrop, set_height
 from playground.tui.widgets.bars import Buttons, KeyBar, TwoEnds
-from playground.tui.widgets.ground import Ground, take
 from playground.tui.widgets.lines import CursorLines, Lines
 from playground.tui.widgets.narration import Narration
 from playground.tui.widgets.narration_layout import NarrationText
@@ -61,7 +61,7 @@ class CourseScreen(Screen[None]):
 
     def entitle(self, where: str) -> None:
         title = line((f" {visible(self.place.file.course.title)}", "strong"))
-        self.query_one("#title", TwoEnds).tell(title, line((f"{where} ", "dim")))
+        self.query_one("#title", TwoEnds).set_content(title, line((f"{where} ", "dim")))
 
     @on(Buttons.Pressed)
     async def _pressed(self, event: Buttons.Pressed) -> None:
@@ -100,7 +100,7 @@ class Contents(CourseScreen):
     def on_mount(self) -> None:
         file = self.place.file
         self.entitle(f"{file.minutes} minutes")
-        self.query_one("#lesson", Prose).say(
+        self.query_one("#lesson", Prose).set_paragraphs(
             [line(" ", *each) for each in paragraphs(file.course.lesson)]
         )
         parts = self.query_one(Parts)
@@ -112,7 +112,7 @@ class Contents(CourseScreen):
 
     def _fit(self) -> None:
         lesson = self.query_one("#lesson", Prose)
-        take(lesson, lesson.count() + 1)
+        set_height(lesson, lesson.count() + 1)
         self.query_one(Parts).reveal(self.place.number)
 
     def _line(self, number: int) -> Line:
@@ -149,7 +149,7 @@ class Page(CourseScreen, CommandScreen):
 
     def compose(self) -> ComposeResult:
         yield TwoEnds(id="title")
-        with Ground(id="page"):
+        with Backdrop(id="page"):
             yield Narration()
         yield from self.command_rows()
         yield KeyBar(COURSE)
@@ -174,9 +174,12 @@ class Page(CourseScreen, CommandScreen):
     def on_resize(self) -> None:
         columns, rows = self.app.size
         title = line((visible(self.place.title), "now"))
-        told = NarrationText([title, *paragraphs(self.place.part.text)])
+        content = NarrationText([title, *paragraphs(self.place.part.text)])
         narration = self.query_one(Narration)
-        take(narration, min(narration.tell(told, (columns, rows), rows - BARS, True), rows - BARS))
+        set_height(
+            narration,
+            min(narration.set_content(content, (columns, rows), rows - BARS, True), rows - BARS),
+        )
 
     def action_forward(self) -> None:
         self._go(self.following)

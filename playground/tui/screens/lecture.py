@@ -62,9 +62,9 @@ class Lecture(LectureView):
         if until is None:
             self._wait_again()
 
-    def say(self) -> None:
+    def redraw(self) -> None:
         self.query_one(KeyBar).display = self._shows_keys
-        super().say()
+        super().redraw()
 
     @property
     def _shows_keys(self) -> bool:
@@ -107,9 +107,9 @@ class Lecture(LectureView):
                 self.action_auto()  # the step has failed, and would fail again
         elif not self.go_on():
             self._stop()
-            self.say()
+            self.redraw()
             back, leave = key_of("back", LECTURE), key_of("leave", LECTURE)
-            self.tell(f"end of the script; {back} goes back, {leave} leaves the lecture")
+            self.inform(f"end of the script; {back} goes back, {leave} leaves the lecture")
 
     def action_back(self) -> None:
         """Go back by one step of the script, of a search result, or of an unscripted run."""
@@ -153,7 +153,7 @@ class Lecture(LectureView):
     def execute(self, typed: str) -> str | None:
         action = None if typed.strip() in WORDS else named(typed.strip())
         if action is None:
-            return self.play.commands.say(typed)
+            return self.play.commands.execute(typed)
         if action.id not in {each.id for each in (*self.BORROWED, *LECTURE)}:
             return f"{typed!r} needs the play screen; {key_of('leave', LECTURE)} leaves the lecture"
         self.picked(action.id)
@@ -163,13 +163,13 @@ class Lecture(LectureView):
         if action in ON_MESSAGE and not self.shows_queue:
             self._select(0)  # no key acts on a message that the audience cannot see
             if self.query_one(Queue).flight is not None:
-                self.tell(f"↑ ↓ choose a message, then press {key_of(action)} again")
+                self.inform(f"↑ ↓ choose a message, then press {key_of(action)} again")
                 return
         if action == "return":
             self.selecting = False
         self.app.clear_notifications()
         await self.play.run_action(action)
-        self.say()
+        self.redraw()
 
     def borrowed_action(self, key: str) -> str:
         """Return the action for a key. `enter` delivers only while a message is highlighted."""
@@ -188,7 +188,7 @@ class Lecture(LectureView):
             self.query_one(Queue).action_move(by)
         self.selecting = True
         self._stop()
-        self.say()
+        self.redraw()
 
     @on(Lines.Moved, "#queue")
     def _highlighted(self) -> None:
@@ -224,11 +224,11 @@ class Lecture(LectureView):
 
     def _toggle(self, pane: Alone) -> None:
         self.panes.alone = "" if self.panes.alone == pane else pane
-        self.say()
+        self.redraw()
 
     def action_nodes(self) -> None:
         self.panes.with_nodes, self.panes.alone = not self.query_one(Nodes).display, ""
-        self.say()
+        self.redraw()
 
     def action_sideways(self, by: int) -> None:
         """Scroll the diagram by a node."""

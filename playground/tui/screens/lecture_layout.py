@@ -7,18 +7,18 @@ from typing import Literal
 from textual.screen import Screen
 
 from playground.text.styled_text import Line, length, line, wrap
-from playground.tui.widgets.ground import take
+from playground.tui.widgets.backdrop import set_height
+from playground.tui.widgets.large_pictures import large_pictures
 from playground.tui.widgets.lines import FRAME, Lines
 from playground.tui.widgets.narration import LARGE, Narration
 from playground.tui.widgets.narration_layout import NarrationText
 from playground.tui.widgets.nodes import Nodes
-from playground.tui.widgets.poster import poster
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.canvas import Lanes
 from playground.views.hues import Hues
 from playground.views.pictures import Drawings, stacked
-from playground.views.view import fates
+from playground.views.view import status_summary
 
 EVENTS, MIN_EVENTS = 8, 4
 """The preferred and the minimum height of the diagram and the queue."""
@@ -40,24 +40,28 @@ class LectureLayout:
         """The pane that fills the screen above the narration."""
         self.with_nodes: bool | None = None  # None until the lecturer chooses
 
-    def narrated(self, rest: int, told: NarrationText, large: bool, queue: bool) -> None:
+    def narrated(self, rest: int, text: NarrationText, large: bool, queue: bool) -> None:
         """Share `rest` rows while the script narrates."""
         narration, size = self._screen.query_one(Narration), self._screen.app.size
         # The panes are sized for plain letters, so that large ones take nothing from them.
-        plain = narration.tell(told, size, 0, False)
+        plain = narration.set_content(text, size, 0, False)
         rest_of_panes = rest - min(plain, rest // 2 if queue else rest * 2 // 3)
         if self.alone:
             most = rest // 4 if queue else rest * 2 // 5
-            said = min(narration.tell(told, size, most, large), max(most, rest - rest_of_panes))
-            self._fill(rest - said, queue)
+            height = min(
+                narration.set_content(text, size, most, large), max(most, rest - rest_of_panes)
+            )
+            self._fill(rest - height, queue)
         else:
             rest -= self._state(rest_of_panes - min(EVENTS, rest_of_panes * 2 // 5))
-            said = narration.tell(told, size, min(rest - EVENTS, size.height * 2 // 5), large)
-            if rest - said < MIN_EVENTS:
-                said = rest - MIN_EVENTS if queue else rest
+            height = narration.set_content(
+                text, size, min(rest - EVENTS, size.height * 2 // 5), large
+            )
+            if rest - height < MIN_EVENTS:
+                height = rest - MIN_EVENTS if queue else rest
             self._give("cluster", 0)
-            self._events(rest - said, queue)
-        self._give("narration", said)
+            self._events(rest - height, queue)
+        self._give("narration", height)
 
     def free(self, rest: int, status: list[Line], cluster_first: bool) -> None:
         """Share `rest` rows off the script. `cluster_first` prefers the cluster view to the
@@ -71,9 +75,9 @@ class LectureLayout:
             return
         room = rest - min(EVENTS, rest * 2 // 5)
         if cluster_first:
-            self._give("poster", 0)
-            wanted = self._roomy if self.with_nodes is None else self.with_nodes
-            used = self._nodes((room - CLUSTER if self._roomy else room) if wanted else 0)
+            self._give("large-picture", 0)
+            shown = self._roomy if self.with_nodes is None else self.with_nodes
+            used = self._nodes((room - CLUSTER if self._roomy else room) if shown else 0)
         else:
             used = self._state(room)
         cluster = min(room - used, FULL_CLUSTER) if room - used >= CLUSTER or not used else 0
@@ -81,7 +85,7 @@ class LectureLayout:
         self._events(rest - used - cluster, queue=True)
 
     def hide(self) -> None:
-        for pane in ("poster", "cluster", "nodes", "events", "narration"):
+        for pane in ("large-picture", "cluster", "nodes", "events", "narration"):
             self._give(pane, 0)
 
     @property
@@ -92,7 +96,7 @@ class LectureLayout:
         pane = self._screen.query_one(f"#{id}")
         pane.display = rows > 0
         if rows > 0:
-            take(pane, rows)
+            set_height(pane, rows)
         return max(rows, 0)
 
     def _fill(self, rows: int, queue: bool) -> None:
@@ -106,20 +110,20 @@ class LectureLayout:
     def _state(self, room: int) -> int:
         """Show the picture and the nodes in at most `room` rows; return how many they take."""
         height = self._screen.app.size.height
-        if not self._nodes_wanted:
+        if not self._shows_nodes:
             return self._nodes(0) + self._picture(min(room, height * 2 // 5), with_fates=True)
         picture = self._picture(min(room // 2, height // 4) if self._roomy else 0, with_fates=False)
         return picture + self._nodes(min(room - picture, height * 2 // 5))
 
     @property
-    def _nodes_wanted(self) -> bool:
+    def _shows_nodes(self) -> bool:
         """Whether to show the nodes. The picture is preferred if they are empty or do not fit."""
         if self.with_nodes is not None:
             return self.with_nodes
         columns, rows = self._screen.app.size
         nodes = self._screen.query_one(Nodes)
         filled = any(pane.view.rows for pane in nodes.panes)
-        return not self.drawings or (filled and nodes.wants(columns) <= rows * 2 // 5)
+        return not self.drawings or (filled and nodes.full_height(columns) <= rows * 2 // 5)
 
     def _nodes(self, most: int) -> int:
         nodes, columns = self._screen.query_one(Nodes), self._screen.app.size.width
@@ -127,23 +131,25 @@ class LectureLayout:
 
     def _picture(self, most: int, with_fates: bool) -> int:
         if most <= 0 or not self.drawings:
-            return self._give("poster", 0)
+            return self._give("large-picture", 0)
         columns = self._screen.app.size.width
-        below = self._fates(columns)[: most // 3] if with_fates else []
+        below = self._status_summary(columns)[: most // 3] if with_fates else []
         rows = most - len(below)
         if not self.alone:
             rows = min(rows, len(stacked(self.drawings, columns)))
-        lines = [*poster(self.drawings, columns, rows, self._hues), *below]
+        lines = [*large_pictures(self.drawings, columns, rows, self._hues), *below]
         taken = most if self.alone else min(len(lines), most)
-        self._screen.query_one("#poster", Lines).show([*[()] * ((taken - len(lines)) // 2), *lines])
-        return self._give("poster", taken)
+        self._screen.query_one("#large-picture", Lines).show(
+            [*[()] * ((taken - len(lines)) // 2), *lines]
+        )
+        return self._give("large-picture", taken)
 
-    def _fates(self, columns: int) -> list[Line]:
+    def _status_summary(self, columns: int) -> list[Line]:
         """Summarize which nodes have crashed, are Byzantine or have decided, in place of their
         panes.
         """
         views = [pane.view for pane in self._screen.query_one(Nodes).panes]
-        lines = wrap(fates(views), columns - 2)[:2]
+        lines = wrap(status_summary(views), columns - 2)[:2]
         return [line(" " * ((columns - length(each)) // 2), *each) for each in lines]
 
     def _events(self, rows: int, queue: bool) -> None:

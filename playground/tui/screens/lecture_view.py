@@ -8,12 +8,12 @@ from playground.session.verdicts import Word
 from playground.text.styled_text import Line, line, visible
 from playground.tui.screens.lecture_layout import LectureLayout
 from playground.tui.screens.presenter import Presenter
-from playground.tui.session.judging import Judge
+from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
+from playground.tui.widgets.backdrop import Backdrop
 from playground.tui.widgets.bars import PropertyBar
 from playground.tui.widgets.cluster import ClusterPane
-from playground.tui.widgets.ground import Ground
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText
@@ -35,7 +35,7 @@ class LectureView(Presenter):
         super().__init__(opened.place)
         self.opened = opened
         self.hues = opened.hues
-        self.judge = Judge(self, opened, self.show_words)
+        self.verdicts = IdleVerdicts(self, opened, self.show_words)
         self.narrator = narrator
         self.since = since
         self.panes = LectureLayout(self, opened.hues)
@@ -46,10 +46,10 @@ class LectureView(Presenter):
     def compose(self) -> ComposeResult:
         session = self.opened.session
         yield Heading()
-        yield Lines(id="poster")
+        yield Lines(id="large-picture")
         yield ClusterPane()
         yield Nodes([node_view(pid, None, session.state) for pid in session.world.rules.pids])
-        with Ground(id="events"):
+        with Backdrop(id="events"):
             yield Queue(session.state)
             yield SpaceTime(session)
         yield Narration()
@@ -92,20 +92,20 @@ class LectureView(Presenter):
         self.query_one(SpaceTime).follow(state.step)  # without the steps that were undone
         self.show_words({**quick_words(state, session.properties)})
         if until is None and not self.running:
-            self.judge.soon()
+            self.verdicts.soon()
         else:
-            self.judge.no_more()
+            self.verdicts.cancel()
 
     def show_words(self, words: dict[str, Word]) -> None:
-        self.query_one(PropertyBar).tell(property_rows(self.opened.session, words))
-        self.say()  # a violation takes more rows
+        self.query_one(PropertyBar).set_content(property_rows(self.opened.session, words))
+        self.redraw()  # a violation takes more rows
 
     def show_selection(self) -> None:
         queue = self.query_one(Queue)
         queue.entitle("in flight", queue.remark())
         self.query_one(ClusterPane).select(queue.key)
 
-    def say(self) -> None:
+    def redraw(self) -> None:
         """Show the heading, the narration and the notes, and lay out the panes."""
         script, state = self.opened.playback, self.opened.session.state
         noted = script.scenario.step[script.done - 1].notes if script and script.done else ""
@@ -119,27 +119,27 @@ class LectureView(Presenter):
                 rest, status, cluster_first=not self.has_script or bool(state.world.cuts)
             )
         else:
-            self.panes.narrated(rest, self.told(), self._large, self.shows_queue)
+            self.panes.narrated(rest, self.current_text(), self._large, self.shows_queue)
         self.show_selection()
         if (proof := self.narrator.proof) is not None:
             self.query_one(SpaceTime).point(proof)
 
-    def told(self) -> NarrationText:
+    def current_text(self) -> NarrationText:
         """Return the narration, with the question and the votes so far."""
         playback = self.opened.playback
         if playback is None or self.narrator.walked is not None:
             return NarrationText([each for each in self.narrator.lines() if each])
         if not playback.done and any(step.ask for step in playback.scenario.step):
             return self.title_page(playback.scenario.title)
-        told = self.narrator.told()
-        return self.asking(told if told or self.narrator.question else self._last_step())
+        lines = self.narrator.current_text()
+        return self.asking(lines if lines or self.narrator.question else self._last_step())
 
     def _last_step(self) -> list[Line]:
         """Return two lines: the last command, and the effects of its last step."""
         step = self.opened.session.state.step
         if not step:
             return [line(visible(self.opened.session.protocol.title)), ()]
-        last = self.query_one(SpaceTime).chronicle[step].event
+        last = self.query_one(SpaceTime).step_log[step].event
         command = self.last_command or last.command
         return [line((visible(command), "now")), line(visible(happened(last)))]
 

@@ -113,9 +113,9 @@ class EntryList(CursorLines, can_focus=False):
         row = self._rows[index]
         if isinstance(row, str):
             return line((row, "kind"))
-        return clip_line(self._told(row, index == self.cursor), self.columns)
+        return clip_line(self._entry_line(row, index == self.cursor), self.columns)
 
-    def _told(self, row: MenuEntry, here: bool) -> Line:
+    def _entry_line(self, row: MenuEntry, here: bool) -> Line:
         mark = ("▸ " if here else "  ", "now")
         if row.kind == "course":
             return line(mark, (visible(row.title), "strong"), (f"  {row.more}", "dim"))
@@ -171,7 +171,7 @@ class Menu(Screen[None]):
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        self.query_one("#title", TwoEnds).tell(
+        self.query_one("#title", TwoEnds).set_content(
             line((" Protocol Playground", "strong"), (" · take a protocol apart", "dim")),
             line((f"{len({b.name for b in self._entries})} entries ", "dim")),
         )
@@ -189,7 +189,7 @@ class Menu(Screen[None]):
         columns, rows = self.app.size
         self.set_class(columns < 60 or rows < 16, "-small")
         self.set_class(columns < NARROW, "-narrow")
-        self.query_one("#too-small", Prose).say(
+        self.query_one("#too-small", Prose).set_paragraphs(
             [line(f"{columns}x{rows} is too small; enlarge the terminal to 60x16.")]
         )
 
@@ -219,23 +219,25 @@ class Menu(Screen[None]):
             return
         entry = entry_list.entry
         nothing = (line(("No matches; esc clears the filter.", "dim")),)
-        self.query_one("#preview", Prose).say(self._about(entry) if entry else nothing)
+        self.query_one("#preview", Prose).set_paragraphs(self._about(entry) if entry else nothing)
         if self._resting is not None:
             self._resting.stop()
         if entry is not None and entry.kind == "scenario" and entry.family != YOURS:
             # Previewing a file from an untrusted folder must not run its protocol.
-            self._resting = self.set_timer(REST, partial(self._glimpse, entry))
+            self._resting = self.set_timer(REST, partial(self._show_first_screen, entry))
 
     def _about(self, entry: MenuEntry) -> tuple[Line, ...]:
         """Return an entry's preview, preceded by the definition of the typed term, if any."""
         term = term_of(self.query_one(Input).value.removeprefix("/"))
         return (explained(term), (), *preview(entry)) if term else preview(entry)
 
-    def _glimpse(self, entry: MenuEntry) -> None:
+    def _show_first_screen(self, entry: MenuEntry) -> None:
         """Add the scenario's first screen below its description."""
-        seen = menu_preview.glimpse(entry.name)
+        seen = menu_preview.first_screen(entry.name)
         if seen and self.query_one(EntryList).entry == entry:
-            self.query_one("#preview", Prose).say((*self._about(entry), (), *seen), top=False)
+            self.query_one("#preview", Prose).set_paragraphs(
+                (*self._about(entry), (), *seen), top=False
+            )
 
     def _begin_to_look(self) -> None:
         self._looking = True

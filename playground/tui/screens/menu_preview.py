@@ -8,12 +8,12 @@ from typing import Any
 from playground.catalog import catalog, scenario, scenarios
 from playground.scripts.playback import Playback
 from playground.session.state import InFlightMessage
-from playground.side_by_side.lane_view import telling_fields
+from playground.side_by_side.lane_view import nonempty_fields
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.tui.dialogs.long_run_screen import soon
 from playground.tui.screens.menu_entries import MenuEntry
-from playground.views.view import NodeView, node_view, say
+from playground.views.view import NodeView, event_text, node_view
 
 NODES, MESSAGES = 9, 6
 """The most nodes and messages to list; the rest are counted."""
@@ -28,7 +28,7 @@ def setup_of(entry: MenuEntry) -> tuple[catalog.ProtocolFile, dict[str, Any]]:
 
 
 @cache
-def glimpse(name: str) -> tuple[Line, ...]:
+def first_screen(name: str) -> tuple[Line, ...]:
     """Return the nodes and the messages in flight after the script's first step.
 
     The result is empty if the scenario cannot be loaded; opening it reports the error.
@@ -53,12 +53,14 @@ def _node(view: NodeView) -> Line:
     mark: Cell = ("✖ ", "bad") if not view.up else ("☠ ", "bad") if view.corrupt else ("  ", "")
     decided: Cell = (f"{visible(view.outcome)} ", "good") if view.decision else ("", "")
     head = line(mark, (f"{view.pid} ", "name"), (f"{view.role} ", "dim"), decided)
-    return head + telling_fields(view, "")
+    return head + nonempty_fields(view, "")
 
 
 def _flight(flight: InFlightMessage) -> Line:
-    way = f"{flight.envelope.src} > {flight.envelope.dst}"
-    return line(f"  {pad(flight.name, 4)} {pad(way, 9)} ", visible(say(flight.envelope.message)))
+    link = f"{flight.envelope.src} > {flight.envelope.dst}"
+    return line(
+        f"  {pad(flight.name, 4)} {pad(link, 9)} ", visible(event_text(flight.envelope.message))
+    )
 
 
 def _few(lines: list[Line], most: int, what: str) -> list[Line]:

@@ -42,7 +42,7 @@ class Notes(Screen[None]):
         yield Prose(id="next", title="next")
 
     def on_mount(self) -> None:
-        self.query_one("#now", Prose).say(
+        self.query_one("#now", Prose).set_paragraphs(
             [line("Start a lecture in another terminal: press L in a scenario or a course.")]
         )
         self.set_interval(PACE, self._follow)
@@ -59,7 +59,9 @@ class Notes(Screen[None]):
             self._show(here)
         minutes, seconds = divmod(max(int(time.time() - self._zero), 0), 60)
         title = line((f" {visible(self._notes.title)}", "strong"))
-        self.query_one("#title", TwoEnds).tell(title, line((f"{minutes}:{seconds:02} ", "now")))
+        self.query_one("#title", TwoEnds).set_content(
+            title, line((f"{minutes}:{seconds:02} ", "now"))
+        )
 
     def _show(self, here: LecturePlace) -> None:
         self._here = here
@@ -69,9 +71,9 @@ class Notes(Screen[None]):
             why = str(error) if isinstance(error, BadInput) else "The file has been changed."
             self._notes = LectureNotes("", "", [line(visible(why))], [])
         keys = line(("r ", "key"), ("reset clock  ", "dim"), ("q ", "key"), ("quit ", "dim"))
-        self.query_one("#plan", TwoEnds).tell(line(f" {self._notes.plan}"), keys)
-        self.query_one("#now", Prose).say(self._notes.now)
-        self.query_one("#next", Prose).say(self._notes.following)
+        self.query_one("#plan", TwoEnds).set_content(line(f" {self._notes.plan}"), keys)
+        self.query_one("#now", Prose).set_paragraphs(self._notes.now)
+        self.query_one("#next", Prose).set_paragraphs(self._notes.following)
 
     def action_reset(self) -> None:
         """Set the clock to this part's planned start, after a rehearsal or when starting midway."""

@@ -36,7 +36,7 @@ from playground.tui.lazy import later
 from playground.tui.screens.play_layout import PlayLayout
 from playground.tui.screens.play_title import cluster_title, title_ends
 from playground.tui.screens.quiz import QuizScreen
-from playground.tui.session.judging import Judge
+from playground.tui.session.idle_verdicts import IdleVerdicts
 from playground.tui.session.narrator import ScriptNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.tutorial import narrator_for
@@ -90,8 +90,8 @@ class Play(QuizScreen):
         self.lecture: Lecture | None = None
         """While a lecture covers this screen, the gestures act on it and `sync` draws it."""
         self.script = ScriptGestures(self)
-        self.judge = Judge(self, opened, self.show_words)
-        self.hearing = CommandLog(self)
+        self.verdicts = IdleVerdicts(self, opened, self.show_words)
+        self.command_log = CommandLog(self)
         self.commands, self.auto, self.dialogs = Commands(self), AutoRun(self), Dialogs(self)
         self.messages, self.faults = MessageGestures(self), FaultGestures(self)
         self.times, self.searching = TimeGestures(self), Searching(self)
@@ -138,18 +138,18 @@ class Play(QuizScreen):
         yield TwoEnds(id="last")
         model = session.world.rules.model
         scripted = self.opened.playback is not None
-        yield KeyBar(suited(model.timing, scripted, liars=model.byzantine > 0))
+        yield KeyBar(suited(model.timing, scripted, byzantine=model.byzantine > 0))
         yield Prose(id="too-small")
 
     def on_mount(self) -> None:
-        self.hearing.begin()
+        self.command_log.begin()
         self.panes.lay_out(*self.app.size)
         self.sync(self.opened.began)
-        self.commands.tell_problem()
+        self.commands.report_journal_error()
         self.call_after_refresh(self.ready_to_type)
 
     async def on_unmount(self) -> None:
-        self.hearing.end()
+        self.command_log.end()
         await asyncio.gather(self.searching.close(), self.valence.close())
 
     @work(description="search")
@@ -201,7 +201,7 @@ class Play(QuizScreen):
             return
         before = session.history.at(first)
         diagram = self.query_one(SpaceTime)
-        last = diagram.chronicle[state.step].event if state.step else None
+        last = diagram.step_log[state.step].event if state.step else None
         self._words = {**quick_words(state, session.properties)}
         self.show_title()
         views, down_since = self._views.of(session, before, state)
@@ -211,14 +211,14 @@ class Play(QuizScreen):
         queue.show_state(state)
         self.query_one(ClusterPane).draw(state, views, queue.key)
         diagram.follow(until)
-        diagram.entitle("space-time", f"{state.step} of {len(diagram.chronicle)}")
+        diagram.entitle("space-time", f"{state.step} of {len(diagram.step_log)}")
         self._shown = state
         self._show_effect()
         self._show_verdicts()
         self._show_narration()
         self._show_last(last, state.step - first)
         if until is None:
-            self.judge_soon()
+            self.schedule_verdicts()
 
     def show_answer(self) -> None:
         self.script.show_answer()
@@ -226,9 +226,9 @@ class Play(QuizScreen):
     def show_title(self) -> None:
         opened, columns = self.opened, self.app.size.width
         ends = title_ends(
-            opened.session, opened.title, columns, self.searching.told, self.auto.running
+            opened.session, opened.title, columns, self.searching.status, self.auto.running
         )
-        self.query_one(Title).tell(*ends)
+        self.query_one(Title).set_content(*ends)
 
     def _show_effect(self) -> None:
         """Preview the highlighted message or, in the diagram, describe the selected step.
@@ -250,7 +250,7 @@ class Play(QuizScreen):
         self.query_one(ClusterPane).select(queue.key)
         queue.entitle("in flight", queue.remark())
         if step:
-            self._show_moment(*diagram.told(columns))
+            self._show_moment(*diagram.describe(columns))
         elif queue.flight is None:
             some = "No message matches the filter; esc clears it."
             nothing = line((some if state.flights else "Nothing is in flight.", "dim"))
@@ -261,12 +261,14 @@ class Play(QuizScreen):
             lines = preview_lines(found, columns, queue.cut())
             self._prose("effect", title, lines, origin(queue.flight))
 
-    def _show_moment(self, title: str, told: list[Line]) -> None:
+    def _show_moment(self, title: str, lines: list[Line]) -> None:
         """Describe the selected steps, beside the diagram or in its tab."""
         hint = f"{key_of('code')} shows all"
-        self._prose("effect", title, told, hint)
-        first = line((f" {title}: ", "now"), *told[0], (f" · {hint}", "dim"))
-        self.query_one("#moment", Prose).say([first, *(line(" ", *each) for each in told[1:])])
+        self._prose("effect", title, lines, hint)
+        first = line((f" {title}: ", "now"), *lines[0], (f" · {hint}", "dim"))
+        self.query_one("#moment", Prose).set_paragraphs(
+            [first, *(line(" ", *each) for each in lines[1:])]
+        )
 
     def show_effect_anew(self) -> None:
         self._effect = None
@@ -275,11 +277,11 @@ class Play(QuizScreen):
     def _prose(self, id: str, title: str, paragraphs: list[Line], about: str = "") -> None:
         """Show paragraphs in a pane, with a hint if they overflow it."""
         prose = self.query_one(f"#{id}", Prose)
-        prose.say(paragraphs, about=about)
+        prose.set_paragraphs(paragraphs, about=about)
         prose.entitle(visible(title), prose.more)
 
     def _show_verdicts(self) -> None:
-        self.query_one(PropertyBar).tell(property_rows(self.opened.session, self._words))
+        self.query_one(PropertyBar).set_content(property_rows(self.opened.session, self._words))
 
     def _show_narration(self) -> None:
         self._prose("story", self.narrator.heading, self.narrator.lines(), self.narrator.hint)
@@ -291,9 +293,9 @@ class Play(QuizScreen):
         bar = self.query_one("#last", TwoEnds)
         if last is None:
             keys = f"{key_of('undo')} undo, {key_of('command')} command "
-            bar.tell(line((" last: ", "dim"), "nothing yet"), line((keys, "dim")))
+            bar.set_content(line((" last: ", "dim"), "nothing yet"), line((keys, "dim")))
             return
-        told = visible(happened(last))
+        effects = visible(happened(last))
         command = line((" last: ", "dim"), (visible(last.command), "now"))
         if steps > 1:
             state, whole = self.commands.done
@@ -301,7 +303,7 @@ class Play(QuizScreen):
             head = line((visible(whole), "now"), f" ({steps} steps) · ") if known else ()
             more = "" if known else f" ({steps} steps)"
             command = line(command[0], *head, command[1], more)
-        bar.tell(line(*command, f" · {told}" if told else ""), self._badges())
+        bar.set_content(line(*command, f" · {effects}" if effects else ""), self._badges())
 
     def _badges(self) -> Line:
         """Return the failure detector classes that the outputs so far still satisfy."""
@@ -314,17 +316,17 @@ class Play(QuizScreen):
         self._words = words
         self._show_verdicts()
 
-    def judge_soon(self) -> None:
+    def schedule_verdicts(self) -> None:
         """Schedule the verdicts and the valence. A live run leaves no time for the verdicts."""
         if self.auto.moving:
-            self.judge.no_more()
+            self.verdicts.cancel()
         else:
-            self.judge.soon()
+            self.verdicts.soon()
         self.valence.soon()
 
     def show_valence(self, words: str) -> None:
         """Show the valence, unless it might give away the answer to an open question."""
-        self.query_one(PropertyBar).tell_valence("" if self.narrator.open else words)
+        self.query_one(PropertyBar).set_valence("" if self.narrator.open else words)
 
     # ---- messages from widgets
 
@@ -406,19 +408,19 @@ class Play(QuizScreen):
         self.commands.act_on_all(event.lines)
 
     def on_input_changed(self, event: Input.Changed) -> None:
-        if event.input.id == "sieve":
-            self.messages.sift(event.value)
+        if event.input.id == "queue-filter":
+            self.messages.set_filter(event.value)
         else:
             self.query_one(entry.Completions).look(event.value)
 
     def on_input_submitted(self, event: Input.Submitted) -> None:
-        if event.input.id == "sieve":
-            self.query_one(entry.Sieve).action_keep()
+        if event.input.id == "queue-filter":
+            self.query_one(entry.FilterInput).action_keep()
             return
         command = self.query_one(entry.CommandLine)
         if not event.value.strip():
             command.close()
-        elif wrong := self.commands.say(event.value):
+        elif wrong := self.commands.execute(event.value):
             self.notice(wrong)
         else:
             command.done(event.value)

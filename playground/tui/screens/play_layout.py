@@ -15,9 +15,9 @@ from playground.tui.screens.play_plan import (
     MIN_QUEUE_ROWS,
     QUEUE_COLUMNS,
     SHORT_QUEUE_COLUMNS,
+    LayoutChoices,
     Needs,
     Plan,
-    Wishes,
     alone_plan,
     compact_plan,
     full_plan,
@@ -82,7 +82,7 @@ class PlayLayout:
             self._focused = screen.focused.id
         screen.set_class(small, "-small")
         sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
-        screen.query_one("#too-small", Prose).say([line(sentence)])
+        screen.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
         if self._compact and not was_compact and self._focused != "queue":
             self._tab = TAB_OF.get(self._focused, self._focused)
         self.share()
@@ -158,10 +158,10 @@ class PlayLayout:
         if self.alone:
             return alone_plan(self.alone, area)
         narrated = self._needs.narration_rows or self._narrator.walked is not None
-        wishes = Wishes(
+        choices = LayoutChoices(
             self._tab, self._narration_rows if narrated else None, self._companion, self._log
         )
-        return (compact_plan if self._compact else full_plan)(area, self._needs, wishes)
+        return (compact_plan if self._compact else full_plan)(area, self._needs, choices)
 
     def _narration_rows(self, columns: int) -> int:
         pane = self._screen.query_one("#story", Prose)

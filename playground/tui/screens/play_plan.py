@@ -55,7 +55,7 @@ class Needs(NamedTuple):
     queue_columns: int
 
 
-class Wishes(NamedTuple):
+class LayoutChoices(NamedTuple):
     """The layout inputs that can change during a session.
 
     tab             the pane that the user has chosen
@@ -77,16 +77,16 @@ def alone_plan(name: str, area: Region) -> Plan:
     return dict(zip(("diagram", "moment"), area.split_horizontal(-rows), strict=True))
 
 
-def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+def compact_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
     """Place the queue at the bottom and the chosen tab above it."""
     usual = area.height * 3 // 8
     left = area.height - needs.narration_rows(area.width) if needs.narration_rows else usual
     upper, queue = area.split_horizontal(-max(min(usual, left), usual - 2, MIN_QUEUE_ROWS))
-    name = {"queue": "effect", "diagram": "log" if wishes.log else "diagram"}.get(wishes.tab)
-    name = name or wishes.tab
+    name = {"queue": "effect", "diagram": "log" if choices.log else "diagram"}.get(choices.tab)
+    name = name or choices.tab
     plan = {"queue": queue, **alone_plan(name, upper)}
-    if name == "effect" or (name == "story" and wishes.narration_rows):
-        narration = wishes.narration_rows if name == "story" else None
+    if name == "effect" or (name == "story" and choices.narration_rows):
+        narration = choices.narration_rows if name == "story" else None
         spare = upper.height - (narration(area.width) if narration else MIN_TOP_ROWS)
         if spare >= min(needs.nodes, 3):
             rows = min(needs.nodes, spare)
@@ -97,14 +97,14 @@ def compact_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     return plan
 
 
-def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+def full_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
     """Stack the narration or cluster view, the nodes, the queue and, if it fits, the diagram."""
     columns, rows = area.size
     if needs.narration_rows:
-        wanted = max(needs.narration_rows(_narration_columns(columns)), needs.picture_rows or 10)
+        preferred = max(needs.narration_rows(_narration_columns(columns)), needs.picture_rows or 10)
     else:
-        wanted = max(CLUSTER_ROWS, rows // 3)
-    top = max(min(wanted, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
+        preferred = max(CLUSTER_ROWS, rows // 3)
+    top = max(min(preferred, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
     limit = min(rows - top - QUEUE_ROWS, rows * 2 // 5)
     beside_diagram = rows - top - QUEUE_ROWS - DIAGRAM_ROWS
     if needs.nodes > limit * (columns // LINE_COLUMNS) and beside_diagram >= MIN_SCROLLING_ROWS:
@@ -114,13 +114,13 @@ def full_plan(area: Region, needs: Needs, wishes: Wishes) -> Plan:
     if 0 < missing <= 2 and needs.narration_rows and top - missing >= needs.picture_rows:
         top -= missing  # keep the diagram; the rare long narration borrows from the nodes
     upper, lower = area.split_horizontal(top + nodes)
-    plan = _lower(lower, needs, wishes)
-    history = "log" if wishes.log else "diagram"
-    if wishes.tab == "picture":
-        return plan | _enlarged("picture", upper, wishes)
-    if wishes.tab == "diagram" and history not in plan:
-        return plan | _enlarged(history, upper, wishes)
-    return plan | _upper(upper, top, needs, wishes)
+    plan = _lower(lower, needs, choices)
+    history = "log" if choices.log else "diagram"
+    if choices.tab == "picture":
+        return plan | _enlarged("picture", upper, choices)
+    if choices.tab == "diagram" and history not in plan:
+        return plan | _enlarged(history, upper, choices)
+    return plan | _upper(upper, top, needs, choices)
 
 
 def _narration_columns(columns: int) -> int:
@@ -131,18 +131,18 @@ def _queue_columns(columns: int) -> int:
     return min(max(QUEUE_COLUMNS, columns * 9 // 20), columns - MIN_PREVIEW_COLUMNS)
 
 
-def _upper(area: Region, top: int, needs: Needs, wishes: Wishes) -> Plan:
+def _upper(area: Region, top: int, needs: Needs, choices: LayoutChoices) -> Plan:
     plan: Plan = {}
-    if wishes.narration_rows:
-        top = max(top, wishes.narration_rows(_narration_columns(area.width)))
-    elif wishes.tab == "story":  # the description of the protocol
+    if choices.narration_rows:
+        top = max(top, choices.narration_rows(_narration_columns(area.width)))
+    elif choices.tab == "story":  # the description of the protocol
         top = area.height
     if area.height - top >= min(needs.nodes, 3):
         area, plan["nodes"] = area.split_horizontal(top)
-    elif wishes.tab == "nodes":
+    elif choices.tab == "nodes":
         return {"nodes": area}
-    if wishes.narration_rows or wishes.tab == "story":
-        plan["story"], plan[wishes.companion] = area.split_vertical(_narration_columns(area.width))
+    if choices.narration_rows or choices.tab == "story":
+        plan["story"], plan[choices.companion] = area.split_vertical(_narration_columns(area.width))
         return plan
     columns = max(QUEUE_COLUMNS, area.width // 2, needs.nodes * NODE_COLUMNS)
     if columns > area.width:  # so many nodes are listed, not drawn
@@ -152,17 +152,17 @@ def _upper(area: Region, top: int, needs: Needs, wishes: Wishes) -> Plan:
     return plan | {"cluster": area}
 
 
-def _enlarged(name: str, area: Region, wishes: Wishes) -> Plan:
+def _enlarged(name: str, area: Region, choices: LayoutChoices) -> Plan:
     """Give one pane the area, below the narration if both fit."""
-    rows = wishes.narration_rows(area.width) if wishes.narration_rows else 0
+    rows = choices.narration_rows(area.width) if choices.narration_rows else 0
     if not rows or area.height - rows < DIAGRAM_ROWS:
         return {name: area}
     return dict(zip(("story", name), area.split_horizontal(rows), strict=True))
 
 
-def _lower(area: Region, needs: Needs, wishes: Wishes) -> Plan:
+def _lower(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
     plan: Plan = {}
-    history = "log" if wishes.log else "diagram"
+    history = "log" if choices.log else "diagram"
     beside = area.width - DIAGRAM_MARGINS - needs.nodes * GOOD_PITCH
     if beside >= needs.queue_columns and area.height >= 2 * DIAGRAM_ROWS:
         left, right = area.split_vertical(min(beside, max(area.width // 2, needs.queue_columns)))

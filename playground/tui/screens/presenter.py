@@ -21,8 +21,8 @@ from playground.tui.lazy import later
 from playground.tui.screens.command_screen import CommandScreen
 from playground.tui.session.pacing import Pacing
 from playground.tui.session.questions import Questions
+from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.bars import Buttons
-from playground.tui.widgets.ground import take
 from playground.tui.widgets.narration import Heading, Narration
 from playground.tui.widgets.narration_layout import NarrationText, bar
 from playground.tui.widgets.prose import Prose
@@ -62,8 +62,8 @@ class Presenter(Pacing, CommandScreen):
         columns, rows = event.size
         self.set_class(columns < SMALL[0] or rows < SMALL[1], "-small")
         sentence = f"{columns}x{rows} is too small; enlarge the terminal to {SMALL[0]}x{SMALL[1]}."
-        self.query_one("#too-small", Prose).say([line(sentence)])
-        self.say()
+        self.query_one("#too-small", Prose).set_paragraphs([line(sentence)])
+        self.redraw()
 
     @property
     def running(self) -> str:
@@ -82,11 +82,11 @@ class Presenter(Pacing, CommandScreen):
         self.set_class(self._notes, "-notes")
         noted = noted or (self.place.part.notes if self.place is not None else "")
         notes, pane = paragraphs(noted) or [line("no notes")], self.query_one("#notes-pane", Prose)
-        pane.say(notes)
+        pane.set_paragraphs(notes)
         columns, rows = self.app.size
         needed = sum(len(wrap(each, columns - FRAME)) for each in notes) + 2
         taken = min(needed, NOTES) if self._notes else 0
-        take(pane, taken)
+        set_height(pane, taken)
         return rows - 1 - taken - COMMAND_ROWS * self.typing
 
     def title_page(self, title: str) -> NarrationText:
@@ -95,13 +95,13 @@ class Presenter(Pacing, CommandScreen):
         """
         return NarrationText([line(visible(title))])
 
-    def asking(self, told: list[Line]) -> NarrationText:
+    def asking(self, lines: list[Line]) -> NarrationText:
         """Combine the narration with the current question and its votes."""
         question = self.narrator.question
         if question is None:
-            return NarrationText(told)
+            return NarrationText(lines)
         words = ((text, tag or "strong") for text, tag in prose(question.question))
-        return NarrationText(told, line(*words), self._choices(question.choices))
+        return NarrationText(lines, line(*words), self._choices(question.choices))
 
     def _choices(self, choices: list[str]) -> list[Line]:
         lines: list[Line] = []
@@ -149,13 +149,13 @@ class Presenter(Pacing, CommandScreen):
         if self.typing and self.has_class("-blank"):  # text was pasted
             self.action_blank()
             self.query_one("#command").focus()
-        self.say()
+        self.redraw()
 
     def action_cluster(self) -> None:
-        self.tell("the cluster view shows one run; open a lane to see it")
+        self.inform("the cluster view shows one run; open a lane to see it")
 
     def action_picture(self) -> None:
-        self.tell("there is no picture to show")
+        self.inform("there is no picture to show")
 
     def go_on(self) -> bool:
         """Open the next part of the course. Return False outside a course."""
@@ -174,34 +174,34 @@ class Presenter(Pacing, CommandScreen):
         question = self.narrator.question
         if question is not None and number <= len(question.choices):
             self.narrator.votes[number] += 1
-            self.say()
+            self.redraw()
 
     def action_votes(self) -> None:
         """Open a form for entering all vote counts at once."""
         question = self.narrator.question
         if question is None:
-            self.tell("this step has no question")
+            self.inform("this step has no question")
             return
         form = vote_form.form(question, self.narrator.votes)
 
         def counted(_: str) -> None:
             self.narrator.votes = vote_form.counted(screen.filled)
-            self.say()
+            self.redraw()
 
         screen = form_screen.FormScreen(lambda _: form, counted, {})
         self.app.push_screen(screen)
 
-    def tell(self, sentence: str) -> None:
+    def inform(self, sentence: str) -> None:
         self.notify(sentence, markup=False)
 
     def action_large(self) -> None:
         """Toggle large letters."""
         self._large = not self._large
-        self.say()
+        self.redraw()
 
     def action_copy(self) -> None:
         self.app.copy_to_clipboard(self.query_one(Narration).text)
-        self.tell("copied the narration")
+        self.inform("copied the narration")
 
     def on_click(self, event: events.Click) -> None:
         """Go forward on a left click and back on a right click.
@@ -233,11 +233,11 @@ class Presenter(Pacing, CommandScreen):
     def action_blank(self) -> None:
         """Blank the screen until the next key press, or restore it."""
         self.toggle_class("-blank")
-        self.say()
+        self.redraw()
 
     def action_notes(self) -> None:
         self._notes = not self._notes
-        self.say()
+        self.redraw()
 
     def action_help(self) -> None:
         self.app.push_screen(HelpScreen(help_page((*LECTURE, *self.BORROWED))), self.picked)

@@ -41,7 +41,7 @@ class ComparisonNarrator(Questions):
         done = " · ".join(commands) or turn.heading.replace("\n", " · ")
         return line(("in all lanes: ", "dim"), (visible(done), "code"))
 
-    def told(self) -> list[Line]:
+    def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the lesson's summary."""
         if reason := self.withheld:
             return [self._last_turn(), reason]

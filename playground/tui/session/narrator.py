@@ -109,7 +109,7 @@ class ScriptNarrator(Questions):
         back = f" · off script, {key_of('return')} returns" if left else ""
         return f"narration · {self.place}{back}" if self.place else "narration"
 
-    def heard(self, played: Played) -> list[Expectation]:
+    def record(self, played: Played) -> list[Expectation]:
         """Record the result of a step and return its unmet expectations."""
         assert self._divergence is not None
         self._divergence.record(played)
@@ -127,7 +127,7 @@ class ScriptNarrator(Questions):
             return None
         return self._opened.playback.proof(self._question()[1])
 
-    def told(self) -> list[Line]:
+    def current_text(self) -> list[Line]:
         """Return the current step's narration or, before the first step, the lesson's summary."""
         playback = self._opened.playback
         assert playback is not None
@@ -151,7 +151,7 @@ class ScriptNarrator(Questions):
         if playback is None:
             return self._protocol
         if self.withheld and (playback.passed or playback.left is not None):
-            return [*lines, *self._ways_on()]
+            return [*lines, *self._continuations()]
         done = playback.done
         if not done:
             return [*lines, *sources(playback.scenario.seeds)]
@@ -165,7 +165,7 @@ class ScriptNarrator(Questions):
             ]
         return lines
 
-    def _ways_on(self) -> Iterator[Line]:
+    def _continuations(self) -> Iterator[Line]:
         """Yield the keys that continue a run that has left the script."""
         playback = self._opened.playback
         if playback is None or playback.left is None:
@@ -254,7 +254,7 @@ class ScriptNarrator(Questions):
         choices of its question, or the position in a search's trace.
         """
         if self.trail is not None and (walked := self.walked) is not None:
-            return way(self.trail.answer, walked)
+            return trace_lines(self.trail.answer, walked)
         playback = self._opened.playback
         if playback is None:
             return []
@@ -264,10 +264,20 @@ class ScriptNarrator(Questions):
             return [bright(reason)]
         if not playback.done:
             title = line((visible(playback.scenario.title), "strong"))
-            return [title, *self.told(), line((f"{key_of('next')} ", "key"), "starts the script.")]
+            return [
+                title,
+                *self.current_text(),
+                line((f"{key_of('next')} ", "key"), "starts the script."),
+            ]
         over = playback.done == playback.total and not self.open
         before = recap(playback.scenario, playback.done) if self._preloaded else []
-        return [*before, *map(bright, self.told()), *asked(self), *self._rules(), *([END] * over)]
+        return [
+            *before,
+            *map(bright, self.current_text()),
+            *asked(self),
+            *self._rules(),
+            *([END] * over),
+        ]
 
     @property
     def hint(self) -> str:
@@ -362,7 +372,7 @@ def promise(protocol: ProtocolFile) -> list[Line]:
     return lines
 
 
-def way(answer: SearchReport, done: int) -> list[Line]:
+def trace_lines(answer: SearchReport, done: int) -> list[Line]:
     """Describe a position in a search's trace: the last step and the next one."""
     total = len(answer.told)
     head = line((visible(answer.head), "bad" if answer.bug else "strong"))

@@ -206,10 +206,10 @@ class OpenSession:
         from playground.scripts.save import saving
 
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
-        told = self.playback.told if self.playback else []
+        script = self.playback.told if self.playback else []
         title = self.title.removesuffix(CONTINUED)
         solves = self.playback.file.solves if self.playback else ""
-        yield from saving(self.session, path, f"{title}{CONTINUED}", lesson, told, solves)
+        yield from saving(self.session, path, f"{title}{CONTINUED}", lesson, script, solves)
         return path
 
     @property

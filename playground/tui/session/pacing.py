@@ -38,7 +38,7 @@ class Pacing(Screen[None]):
         """Whether the screen is visible. Auto-advance waits while it is blank or covered."""
 
     @abstractmethod
-    def say(self) -> None:
+    def redraw(self) -> None:
         """Show the narration and the auto-advance indicator."""
 
     @abstractmethod
@@ -51,7 +51,7 @@ class Pacing(Screen[None]):
             self._wait()
         else:
             self._stop()
-        self.say()
+        self.redraw()
 
     def action_pace(self, by: int) -> None:
         self._pace = max(0, min(len(PACES) - 1, self._pace + by))
@@ -75,7 +75,7 @@ class Pacing(Screen[None]):
             self._wait()
         else:
             self._stop()
-            self.say()
+            self.redraw()
 
     def _go_on(self) -> None:
         if self.looked_at:

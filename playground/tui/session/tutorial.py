@@ -91,19 +91,19 @@ class TutorialNarrator(ScriptNarrator):
         queue = key_of("panel('queue')")
         return f"{queue} selects the messages · {key_of('menu')} leaves"
 
-    def told(self) -> list[Line]:
+    def current_text(self) -> list[Line]:
         if not self._active:
-            return super().told()
+            return super().current_text()
         if (exercise := self._waiting) is None:
             return _farewell()
         feedback = [self._feedback] if self._feedback else []
         return [*feedback, *self.exercise, self._instruction(exercise)]
 
     def needed(self) -> list[Line]:
-        return self.told() if self._active else super().needed()
+        return self.current_text() if self._active else super().needed()
 
     def lines(self) -> list[Line]:
-        return self.told() if self._active else super().lines()
+        return self.current_text() if self._active else super().lines()
 
     def longest(self, columns: int) -> int:
         pages = [[(), *paragraphs(each.say), ()] for each in self._exercises] + [_farewell()]

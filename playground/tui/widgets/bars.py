@@ -26,7 +26,7 @@ from playground.text.styled_text import (
 from playground.text.terms import term_of
 from playground.tui.keys.actions import UserAction, key_of, offered
 from playground.tui.lazy import later
-from playground.tui.widgets.ground import take
+from playground.tui.widgets.backdrop import set_height
 from playground.tui.widgets.lines import Lines
 from playground.values import replace
 
@@ -69,7 +69,7 @@ class TwoEnds(Bar):
         super().__init__(id=id)
         self._ends: tuple[Line, Line] = ((), ())
 
-    def tell(self, left: Line, right: Line = ()) -> None:
+    def set_content(self, left: Line, right: Line = ()) -> None:
         if (left, right) != self._ends:
             self._ends = left, right
             self.redraw()
@@ -151,7 +151,7 @@ class Hints(Buttons):
         super().__init__(id="hints")
         self._hints = hints
 
-    def tell(self, *hints: tuple[str, str, str]) -> None:
+    def set_content(self, *hints: tuple[str, str, str]) -> None:
         """Replace the hints."""
         if hints != self._hints:
             self._hints = hints
@@ -199,7 +199,7 @@ class KeyBar(Buttons):
 
     def enter(self, pane: str) -> None:
         """Update the label of enter for the focused pane."""
-        self._typing = pane == "sieve"
+        self._typing = pane == "queue-filter"
         label, action = ENTER.get(pane, ENTER["queue"])
         self._actions = [
             replace(a, label=label, id=action) if a.key == "enter" and a.group == "message" else a
@@ -209,8 +209,8 @@ class KeyBar(Buttons):
 
     def draw(self, columns: int) -> Sequence[Line]:
         shown = fitting(self._actions, columns + 1)  # the last key needs no gap after it
-        told = TYPING if self._typing else [((a.key, a.label), a.id) for a in shown]
-        buttons = [(((key, "key"), (f" {label}", "")), action) for (key, label), action in told]
+        parts = TYPING if self._typing else [((a.key, a.label), a.id) for a in shown]
+        buttons = [(((key, "key"), (f" {label}", "")), action) for (key, label), action in parts]
         return [self.row(buttons, "  ")]
 
 
@@ -268,7 +268,7 @@ class PropertyBar(Bar):
         self._rows: Sequence[PropertyRow] = ()
         self._valence = ""
 
-    def tell(self, rows: Sequence[PropertyRow]) -> None:
+    def set_content(self, rows: Sequence[PropertyRow]) -> None:
         if rows != self._rows:
             self._rows = rows
             self.redraw()
@@ -276,9 +276,9 @@ class PropertyBar(Bar):
     def redraw(self) -> None:
         """Redraw the bar. Its height is known before layout, since it is as wide as the screen."""
         self.show(self.draw(self.columns or self.app.size.width))
-        take(self, self.count() if self.violated else None)
+        set_height(self, self.count() if self.violated else None)
 
-    def tell_valence(self, words: str) -> None:
+    def set_valence(self, words: str) -> None:
         """Show which decisions are still possible."""
         if words != self._valence:
             self._valence = words
@@ -296,8 +296,8 @@ class PropertyBar(Bar):
             return self._broken(columns)
         if not self._rows and not self._valence:
             return [line((" this protocol declares no properties", "dim"))]
-        told = (cell for verdict in self._calm(columns - 1) for cell in (*verdict, ("  ", "")))
-        return [clip_line(line(" ", *told), columns)]
+        parts = (cell for verdict in self._calm(columns - 1) for cell in (*verdict, ("  ", "")))
+        return [clip_line(line(" ", *parts), columns)]
 
     def on_click(self, event: events.Click) -> None:
         event.stop()
@@ -317,17 +317,17 @@ class PropertyBar(Bar):
         head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
         others = len(self.violated) - 1
         more = f"and {others} more: o " if others else ""
-        judged = view.judged(first)
-        verdict = f"{judged[0].upper()}{judged[1:]}"
+        explanation = view.explain_violation(first)
+        verdict = f"{explanation[0].upper()}{explanation[1:]}"
         begun = plain(wrap(line(head), columns)[0])
         rest = head.removeprefix(begun).strip()
         if not rest:
-            told = [verdict]
+            parts = [verdict]
         elif width(f"   {rest}. {verdict} {more}") <= columns:
-            told = [f"{rest}. {verdict}"]
+            parts = [f"{rest}. {verdict}"]
         else:
-            told = [rest, verdict]
-        *above, last = begun, *(f"   {text}" for text in told)
+            parts = [rest, verdict]
+        *above, last = begun, *(f"   {text}" for text in parts)
         last = pad(last, columns - len(more)) + more
         return [((pad(text, columns), "alarm"),) for text in (*above, last)]
 

@@ -9,8 +9,8 @@ from playground.side_by_side.verdict_table import VerdictTable
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip_line, length, line, visible, width, wrap
 from playground.tui.widgets.large import LARGE, large
+from playground.tui.widgets.large_pictures import large_pictures
 from playground.tui.widgets.lines import Lines
-from playground.tui.widgets.poster import poster
 from playground.views.hues import Hues
 from playground.views.pictures import Drawings
 
@@ -21,7 +21,7 @@ class Board(Lines, can_focus=False):
     def __init__(self, id: str = "board") -> None:
         super().__init__(id=id)
 
-    def tell(self, lanes: Sequence[str], table: VerdictTable, room: tuple[int, int]) -> None:
+    def set_content(self, lanes: Sequence[str], table: VerdictTable, room: tuple[int, int]) -> None:
         """Show a verdict table within `room` (columns, rows)."""
         columns, rows = room
         names = [visible(name) for name, _, _ in table.rows]
@@ -33,9 +33,9 @@ class Board(Lines, can_focus=False):
             head.append(_row((), [line((table.about, "dim"))] * len(lanes), label, each))
         full = [(name, row[1]) for name, row in zip(names, table.rows, strict=True)]
         signs = [(name, row[2]) for name, row in zip(names, table.rows, strict=True)]
-        for told in (full, signs):
-            drawn = [_enlarged(name, cells, label, each) for name, cells in told]
-            if len(told) * LARGE.rows + len(head) <= rows and all(drawn):
+        for variant in (full, signs):
+            drawn = [_enlarged(name, cells, label, each) for name, cells in variant]
+            if len(variant) * LARGE.rows + len(head) <= rows and all(drawn):
                 self.show(_spread([head, *drawn], rows))
                 return
         small = [[_row(line((name, "strong")), cells, label, each)] for name, cells in full]
@@ -53,8 +53,10 @@ class Board(Lines, can_focus=False):
         columns, rows = room
         each = (columns - 2) // len(lanes)
         names = [line((visible(name).center(each - 2), "strong")) for name in lanes]
-        posters = [poster(pictures, each - 2, rows - 2, hues) for pictures in lanes.values()]
-        below = [_row((), cells, 2, each) for cells in zip_longest(*posters, fillvalue=())]
+        enlarged = [
+            large_pictures(pictures, each - 2, rows - 2, hues) for pictures in lanes.values()
+        ]
+        below = [_row((), cells, 2, each) for cells in zip_longest(*enlarged, fillvalue=())]
         self.show(_spread([[_row((), names, 2, each)], below], rows))
 
 

@@ -27,7 +27,7 @@ class LaneState(Lines, can_focus=False):
         self._draw_in: Callable[[int], list[Line]] = lambda _: []
         self._about = ""
 
-    def say(self, title: str, draw_in: Callable[[int], list[Line]], about: str) -> None:
+    def set_paragraphs(self, title: str, draw_in: Callable[[int], list[Line]], about: str) -> None:
         """Set the content. `draw_in` renders the lines for a width; `about` appears below them."""
         self._title, self._draw_in, self._about = title, draw_in, about
         self.fit_in()
@@ -76,7 +76,7 @@ class LaneView(Container):
         before = self.session.history.at(min(self.since, state.step))
         lines = cache(partial(lane_lines, self.session, before, self.past))
         remark = visible(lane_remark(self.session))
-        self.query_one(LaneState).say(self._heading(chosen), lines, remark)
+        self.query_one(LaneState).set_paragraphs(self._heading(chosen), lines, remark)
         diagram = self.query_one(SpaceTime)
         diagram.follow()
         diagram.entitle("space-time", f"{state.step} of {diagram.count()}")

@@ -93,7 +93,7 @@ class Lines(Scrolling):
         self._looks: dict[tuple[str, bool], Style] = {}
         self._plain: tuple[Style, Color] | None = None  # text without a tag, and its background
         self._known: dict[int, Line] = {}  # lines computed since the last change
-        self._wanted: list[_Row] = []  # the rows to show, unless stale
+        self._current: list[_Row] = []  # the rows to show, unless stale
         self._seen: object = ()  # the viewport; a change invalidates all rows
         self._room = Size()
         self._drawn: tuple[object, list[_Row]] = ((), [])  # the viewport and rows on screen
@@ -111,8 +111,8 @@ class Lines(Scrolling):
     def word_under(self, mouse: events.MouseEvent) -> str:
         """Return the word under the mouse, or "" on the frame or between words."""
         x, y = mouse.offset - self.corner
-        told = self._line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
-        return word_at(told, x + self.scroll_offset.x)
+        cells = self._line(y + self.scroll_offset.y) if 0 <= y < self.rows else ()
+        return word_at(cells, x + self.scroll_offset.x)
 
     def explain(self, term: str) -> None:
         self.app.call_later(self.app.run_action, f"explain({term!r})")
@@ -203,15 +203,15 @@ class Lines(Scrolling):
     def _now(self) -> list[_Row]:
         """Return the rows to show. Unchanged rows keep their identity."""
         if not self._stale and self._room == self.outer_size:
-            return self._wanted
+            return self._current
         self._room, self._stale = self.outer_size, False
         view = self.scroll_x, self._room, self.has_focus
         if view != self._seen:
-            self._seen, self._wanted = view, list(self._picture())
+            self._seen, self._current = view, list(self._picture())
         else:
-            pairs = zip(self._wanted, self._picture(), strict=True)
-            self._wanted = [was if was.like(now) else now for was, now in pairs]
-        return self._wanted
+            pairs = zip(self._current, self._picture(), strict=True)
+            self._current = [was if was.like(now) else now for was, now in pairs]
+        return self._current
 
     def _picture(self) -> Iterator[_Row]:
         if self.framed:
@@ -237,8 +237,8 @@ class Lines(Scrolling):
         text = self._title if upper else self._remark
         tag = "focus" if self.has_focus else "frame"
         if not self.RULED:
-            told = line((text, "focus" if upper and self.has_focus else "dim"))
-            blank = spread(told, (), room) if upper else spread((), told, room)
+            cells = line((text, "focus" if upper and self.has_focus else "dim"))
+            blank = spread(cells, (), room) if upper else spread((), cells, room)
             return line(self._side, " ", *blank, "  ")
         text = f" {elide(text, room - 2)} " if text and room > 2 else ""
         rule = "─" * (room - width(text))
@@ -330,18 +330,18 @@ class Lines(Scrolling):
     def _draw(self, row: _Row) -> Strip:
         hues = self.hues
         cells = hues.paint(row.cells, self.PROSE) if hues else row.cells
-        told = [Segment(visible(t), self._look(tag, row.cursor)) for t, tag in cells]
-        strip = Strip(told, sum([_columns(segment.text) for segment in told]))
+        segments = [Segment(visible(t), self._look(tag, row.cursor)) for t, tag in cells]
+        strip = Strip(segments, sum([_columns(segment.text) for segment in segments]))
         if row.edge:
             return strip
-        ground, room = self._look("", row.cursor), self.columns
+        background, room = self._look("", row.cursor), self.columns
         left, free = self.scroll_offset.x, room - strip.cell_length
         if free >= 0 and not left:
-            inner = Strip([*told, Segment(" " * free, ground)], room)
+            inner = Strip([*segments, Segment(" " * free, background)], room)
         else:
             still = min(self.still, room) if left and self.framed else 0
-            rest = strip.crop_extend(left + still, left + room, ground)
-            inner = Strip.join([strip.crop_extend(0, still, ground), rest]) if still else rest
+            rest = strip.crop_extend(left + still, left + room, background)
+            inner = Strip.join([strip.crop_extend(0, still, background), rest]) if still else rest
         if not self.framed:
             return inner
         sign, tag = self._side
@@ -356,18 +356,20 @@ class Lines(Scrolling):
         look = self._looks.get((tag, cursor))
         if look is None:
             self._plain = self._plain or (self.rich_style, self.background_colors[1])
-            look, ground = self._plain
+            look, background = self._plain
             if tag:
                 styles = self.app.get_component_styles(f"lines--{tag.removeprefix(TINTED)}")
                 if tag.startswith(TINTED):
                     coloured = styles.has_rule("color")
                     tint = styles.color if coloured else self.styles.color
-                    ground += tint.multiply_alpha(0.25 if coloured else 0.12)
-                    look += Style.from_color(bgcolor=ground.rich_color)
+                    background += tint.multiply_alpha(0.25 if coloured else 0.12)
+                    look += Style.from_color(bgcolor=background.rich_color)
                 if styles.has_rule("background"):
-                    ground += styles.background
+                    background += styles.background
                 if styles.has_rule("color"):
-                    look += Style.from_color((ground + styles.color).rich_color, ground.rich_color)
+                    look += Style.from_color(
+                        (background + styles.color).rich_color, background.rich_color
+                    )
                 look += styles.text_style
             if cursor:
                 over = self.get_component_rich_style("lines--cursor")

@@ -22,26 +22,28 @@ class Narration(Lines, can_focus=False):
 
     def __init__(self) -> None:
         super().__init__(id="narration")
-        self._told = NarrationText(())
+        self._content = NarrationText(())
         self._choices: Sequence[tuple[range, range]] = ()
 
-    def tell(self, told: NarrationText, size: tuple[int, int], most: int, enlarge: bool) -> int:
+    def set_content(
+        self, content: NarrationText, size: tuple[int, int], most: int, enlarge: bool
+    ) -> int:
         """Show the text on a screen of this size, within `most` rows if possible. Return its
         height.
         """
         if hues := self.hues:  # colour values before they become blocks
-            painted = [hues.paint(each, prose=True) for each in told.paragraphs]
-            told = told._replace(paragraphs=painted)
-        self._told = told
+            painted = [hues.paint(each, prose=True) for each in content.paragraphs]
+            content = content._replace(paragraphs=painted)
+        self._content = content
         columns = size[0]
         letters = enlarge and size[0] >= LARGE[0] and size[1] >= LARGE[1]
-        found, self._choices = arranged(told, columns, most, letters)
+        found, self._choices = arranged(content, columns, most, letters)
         self.show(found)
         return len(found)
 
     def report(self, status: Sequence[Line], columns: int) -> None:
         """Show one row for each line, so that the panes stay put while a protocol runs."""
-        self._told, self._choices = NarrationText(status), ()
+        self._content, self._choices = NarrationText(status), ()
         bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
         self.show([elide_line(each, columns) for each in bold])
 
@@ -58,8 +60,8 @@ class Narration(Lines, can_focus=False):
     @property
     def text(self) -> str:
         """The narration as plain text."""
-        told = (*self._told.paragraphs, self._told.asked, *self._told.choices)
-        return "\n".join(plain(each) for each in told if each)
+        content = (*self._content.paragraphs, self._content.asked, *self._content.choices)
+        return "\n".join(plain(each) for each in content if each)
 
 
 class Heading(Title):
@@ -67,4 +69,4 @@ class Heading(Title):
 
     def announce(self, title: str, place: str, remark: str = "") -> None:
         right = line((f"{remark} · " if remark else "", "now"), (f"{place} ", "strong"))
-        self.tell(line((f" {title}", "strong")), right)
+        self.set_content(line((f" {title}", "strong")), right)

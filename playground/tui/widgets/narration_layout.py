@@ -47,10 +47,12 @@ class Block(NamedTuple):
 BLANK = Block([()])
 
 
-def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
+def arranged(content: NarrationText, columns: int, most: int, enlarge: bool) -> Block:
     """Return the largest layout within `most` rows, or else one in normal letters."""
     setter = _Setter(columns, max(columns // 25, 2), WIDE_MEASURE)
-    settings = setter.questions(told) if told.choices else setter.statements(told.paragraphs)
+    settings = (
+        setter.questions(content) if content.choices else setter.statements(content.paragraphs)
+    )
     tight = None  # without blank lines: the last resort before plain letters
     for blocks in settings if enlarge and most >= MEDIUM.rows else ():
         drawn = [block for block in blocks if block is not None]
@@ -62,14 +64,14 @@ def arranged(told: NarrationText, columns: int, most: int, enlarge: bool) -> Blo
             tight = whole
     if tight is not None:
         return tight
-    roomy = _spaced(_plain(told, columns, MEASURE))
-    return roomy if len(roomy.lines) <= most else _stacked(_plain(told, columns, WIDE_MEASURE))
+    roomy = _spaced(_plain(content, columns, MEASURE))
+    return roomy if len(roomy.lines) <= most else _stacked(_plain(content, columns, WIDE_MEASURE))
 
 
-def _plain(told: NarrationText, columns: int, measure: int) -> list[Block]:
+def _plain(content: NarrationText, columns: int, measure: int) -> list[Block]:
     setter = _Setter(columns, max((columns - measure) // 2, 2), measure)
-    asked = [_stacked([setter.small(told.asked), setter.listed(told.choices)])]
-    return [*map(setter.small, told.paragraphs), *(asked if told.choices else ())]
+    asked = [_stacked([setter.small(content.asked), setter.listed(content.choices)])]
+    return [*map(setter.small, content.paragraphs), *(asked if content.choices else ())]
 
 
 class _Setter(NamedTuple):
@@ -79,25 +81,25 @@ class _Setter(NamedTuple):
     margin: int
     measure: int
 
-    def statements(self, said: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
+    def statements(self, paragraphs: Sequence[Line]) -> Iterator[Sequence[Block | None]]:
         """Yield layouts that enlarge everything, the first paragraph, or its first sentences."""
         for font in FONTS:
-            yield [self.large(each, font) for each in said]
-        others = [*map(self.small, said[1:])]
+            yield [self.large(each, font) for each in paragraphs]
+        others = [*map(self.small, paragraphs[1:])]
         for font in FONTS if others else ():
-            yield [self.large(said[0], font), *others]
-        for head, tail in _headlines(said[0] if said else ()):
+            yield [self.large(paragraphs[0], font), *others]
+        for head, tail in _headlines(paragraphs[0] if paragraphs else ()):
             yield [self.large(head, MEDIUM), self.small(tail), *others]
 
-    def questions(self, told: NarrationText) -> Iterator[Sequence[Block | None]]:
+    def questions(self, content: NarrationText) -> Iterator[Sequence[Block | None]]:
         """Yield layouts that enlarge the question and choices first, since they are voted on."""
-        said = [*map(self.small, told.paragraphs)]
+        paragraphs = [*map(self.small, content.paragraphs)]
         for font in FONTS:
-            asked = [self.large(told.asked, font), self.choices(told.choices, font)]
-            yield [*(self.large(each, font) for each in told.paragraphs), *asked]
-            yield [*said, *asked]
+            asked = [self.large(content.asked, font), self.choices(content.choices, font)]
+            yield [*(self.large(each, font) for each in content.paragraphs), *asked]
+            yield [*paragraphs, *asked]
         for font in FONTS:
-            yield [*said, self.large(told.asked, font), self.listed(told.choices)]
+            yield [*paragraphs, self.large(content.asked, font), self.listed(content.choices)]
 
     def choices(self, choices: Sequence[Line], font: Font) -> Block | None:
         """Set the choices side by side, without their vote bars if necessary, or else stacked."""

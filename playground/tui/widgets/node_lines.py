@@ -101,21 +101,21 @@ def _top(view: NodeView, columns: int, tag: str, selected: bool) -> Line:
 
 def _bottom(view: NodeView, columns: int, tag: str, since: int | None, hidden: int) -> Line:
     more = f"{hidden} more" if hidden else ""
-    told: list[str] = [more, f"+{hidden}"] if more else []
+    remarks: list[str] = [more, f"+{hidden}"] if more else []
     if view.cut:
-        told = [f"{view.cut} · {text}" for text in told] + [view.cut]
+        remarks = [f"{view.cut} · {text}" for text in remarks] + [view.cut]
     elif view.moved:
-        both = [f"just now · {more}", f"now · {more}", *told] if more else []
-        told = [*both, "just now", "now"]
+        both = [f"just now · {more}", f"now · {more}", *remarks] if more else []
+        remarks = [*both, "just now", "now"]
     elif since is not None:
-        told = [f"down since {since}", f"since {since}"]
+        remarks = [f"down since {since}", f"since {since}"]
     outcome = [f" {text} " for text in (view.outcome, view.since) if text]
     free = columns - 4 - (width(view.cut) + 2 if view.cut else 0)
     right = next((text for text in outcome if width(text) <= free), "".join(outcome[-1:]))
     right = _outcome(right.strip(), free - 2)
     right = f" {right} " if right.strip("…") else ""
     room = columns - 4 - width(right)
-    left = next((f" {text} " for text in told if len(text) + 2 <= room), "")
+    left = next((f" {text} " for text in remarks if len(text) + 2 <= room), "")
     rule = "─" * (columns - 4 - width(left) - width(right))
     remark = left, "bad" if view.cut else "dim" if tag == "frame" else tag
     return line(("╰─", tag), remark, (rule, tag), (right, "good"), ("─╯", tag))
@@ -146,8 +146,8 @@ def _body(view: NodeView, columns: int, rows: int, whole: bool) -> tuple[list[Li
     below = _timer_lines(view, columns, 1 + room - len(body)) if own else []
     body += [()] * (rows - len(body) - len(below))
     if view.timers and not own and body:
-        [told] = _timer_lines(view, columns, 1)
-        body[-1] = _beside(body[-1], told, columns)
+        [timers] = _timer_lines(view, columns, 1)
+        body[-1] = _beside(body[-1], timers, columns)
     return body + below, hidden
 
 
@@ -166,9 +166,9 @@ def _every_field(view: NodeView, columns: int, rows: int) -> tuple[list[Line], i
 
 def _beside(cells: Line, timers: Line, columns: int) -> Line:
     """Append the timers to a line, or only the timer symbol if they do not fit."""
-    for told in (timers, (("◷", "warn"),)):
-        if length(cells) + 1 + length(told) <= columns:
-            return line(*cells, " " * (columns - length(cells) - length(told)), *told)
+    for end in (timers, (("◷", "warn"),)):
+        if length(cells) + 1 + length(end) <= columns:
+            return line(*cells, " " * (columns - length(cells) - length(end)), *end)
     return cells
 
 
@@ -214,9 +214,9 @@ def _packed(parts: Sequence[Line], columns: int, most: int) -> list[Line]:
 def _and_more(parts: list[Line], missing: int, columns: int) -> list[Line]:
     """Keep as many parts as fit with a count of the omitted ones, and at least the first."""
     for kept in range(len(parts), 0, -1):
-        told = [*parts[:kept], line((f"+{missing + len(parts) - kept}", "dim"))]
-        if length(_joined(told)) <= columns:
-            return told
+        shown = [*parts[:kept], line((f"+{missing + len(parts) - kept}", "dim"))]
+        if length(_joined(shown)) <= columns:
+            return shown
     return [parts[0]]
 
 

@@ -15,7 +15,7 @@ from textual.message import Message
 from textual.reactive import reactive
 
 from playground.protocol import Pid
-from playground.tui.widgets.ground import Ground
+from playground.tui.widgets.backdrop import Backdrop
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.node_lines import pane_height, pane_lines
 from playground.views.view import NodeView
@@ -39,7 +39,7 @@ class NodePane(Lines, can_focus=False):
         self.selected = False
         self.since: int | None = None
         self.alone = False
-        self.wanted_rows = min(pane_height(view), MAX_ROWS)
+        self.preferred_rows = min(pane_height(view), MAX_ROWS)
         """The pane's preferred height, fixed at the start so that nothing below it moves."""
 
     def show_node(self, view: NodeView, since: int | None, selected: bool) -> None:
@@ -56,7 +56,7 @@ class NodePane(Lines, can_focus=False):
         self.redraw()
 
 
-class Nodes(Ground, can_focus=True):
+class Nodes(Backdrop, can_focus=True):
     """All panes in a grid; one of them is selected."""
 
     BINDINGS: ClassVar[list[BindingType]] = [
@@ -122,7 +122,7 @@ class Nodes(Ground, can_focus=True):
         """Return the rows to give the panes, at most `most`."""
         return min(sum(self._arrangement(columns, most)[1]), most)
 
-    def wants(self, columns: int) -> int:
+    def full_height(self, columns: int) -> int:
         """Return the rows in which no pane is shortened."""
         return sum(self._framed(columns)[1])
 
@@ -164,7 +164,7 @@ class Nodes(Ground, can_focus=True):
         kinds = [[*alike] for _, alike in groupby(self.panes, key=self._clients.__contains__)]
         apart = [row for kind in kinds for row in _evenly(kind, across)]
         rows = min(apart, _evenly(self.panes, across), key=len)
-        return rows, [max(pane.wanted_rows for pane in row) for row in rows]
+        return rows, [max(pane.preferred_rows for pane in row) for row in rows]
 
     def watch_selected(self) -> None:
         self._show_selected()

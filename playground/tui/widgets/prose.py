@@ -30,7 +30,7 @@ class Prose(Lines):
         self._indent = indent
         self._about = ""
 
-    def say(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
+    def set_paragraphs(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
         """Show paragraphs, scrolling to the top unless `top` is False. `about` appears below."""
         if top:
             self.jump(0)
@@ -85,9 +85,9 @@ class NarrationPane(Prose):
         self._unlinked: Sequence[Line] = ()
         self._clicked_choice = 0
 
-    def say(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
+    def set_paragraphs(self, paragraphs: Sequence[Line], top: bool = True, about: str = "") -> None:
         same, self._unlinked = paragraphs == self._unlinked, paragraphs
-        super().say(self._paragraphs if same else linked(paragraphs), top, about)
+        super().set_paragraphs(self._paragraphs if same else linked(paragraphs), top, about)
 
     @property
     def terms(self) -> list[str]:
@@ -124,20 +124,20 @@ class Log(Prose):
 
     def __init__(self) -> None:
         super().__init__(id="log", indent=4, title="log")
-        self._told: list[Line] = []
+        self._entries: list[Line] = []
         self._wrapped: list[Line] = []
 
     def add(self, *lines: Line) -> None:
-        self._told += lines
-        if len(self._told) > KEPT:
-            del self._told[: KEPT // 4]
+        self._entries += lines
+        if len(self._entries) > KEPT:
+            del self._entries[: KEPT // 4]
             self._wrap()
         elif self.columns and not self.hidden:
             self._wrapped += self._broken(lines, self.columns)
             self._show_end()
 
     def _wrap(self) -> None:
-        self._wrapped = self._broken(self._told, self.columns) if self.columns else []
+        self._wrapped = self._broken(self._entries, self.columns) if self.columns else []
         self._show_end()
 
     @property

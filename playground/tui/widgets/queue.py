@@ -18,8 +18,8 @@ from playground.text.styled_text import (
     width,
 )
 from playground.tui.widgets.lines import CursorLines
-from playground.tui.widgets.wanted import Wanted
-from playground.views.view import QueueRow, addressed, in_brief, queue_row, say
+from playground.tui.widgets.message_filter import MessageFilter
+from playground.views.view import QueueRow, addressed, event_text, in_brief, queue_row
 
 HEAD = ("id", "src > dst", "message", "age")
 
@@ -43,7 +43,7 @@ class Queue(CursorLines):
         self.state = state
         self._all: list[int] = sorted(state.flights)
         self.keys = _waiting_last(self._all, state)
-        self._filter = Wanted(state.world.rules.pids)
+        self._filter = MessageFilter(state.world.rules.pids)
         self.folded = False
         self._marked: set[int] = set()
         self._alike: dict[str, int] = {}
@@ -63,7 +63,7 @@ class Queue(CursorLines):
         self._all = _gone_on(self._all, self.state, state)
         self.state = state
         self._marked = {key for key in self._marked if key in state.flights}
-        self.keys = self._sifted()
+        self.keys = self._visible_keys()
         self._ids = len(f"m{state.numbers}'")
         self._stay_at(here)
 
@@ -78,16 +78,16 @@ class Queue(CursorLines):
 
     # ---- filtering and marking
 
-    def sift(self, words: str | None = None, fold: bool | None = None) -> None:
+    def set_filter(self, words: str | None = None, fold: bool | None = None) -> None:
         """Show only messages matching all `words`; with `fold`, only the oldest of each kind."""
         here = self.key
         if words is not None:
-            self._filter.want(words)
+            self._filter.set_words(words)
         self.folded = self.folded if fold is None else fold
-        self.keys = self._sifted()
+        self.keys = self._visible_keys()
         self._stay_at(here)
 
-    def _sifted(self) -> list[int]:
+    def _visible_keys(self) -> list[int]:
         keys = _waiting_last(self._fitting(), self.state)
         if self.folded:
             oldest: list[int] = []
@@ -149,7 +149,7 @@ class Queue(CursorLines):
     def cut(self) -> str:
         """Return the highlighted message in full if its row truncates it, or else ""."""
         flight = self.flight
-        if flight is None or say(flight.envelope.message) in plain(self.line(self.cursor)):
+        if flight is None or event_text(flight.envelope.message) in plain(self.line(self.cursor)):
             return ""
         return visible(addressed(flight.envelope))
 
@@ -245,9 +245,9 @@ def _flags(row: QueueRow, why: str, brief: bool = False) -> list[Cell]:
         if what == "for":
             flags.append((f" {' '.join(rest)}", "dim"))
             continue
-        told = rest[-1] if brief and len(rest) > 1 else flag
+        text = rest[-1] if brief and len(rest) > 1 else flag
         tag = "bad" if what in ("forged", "edited", "bad") else "warn"
-        flags.append((f" {SIGNS[what]} {told}", tag))
+        flags.append((f" {SIGNS[what]} {text}", tag))
     if why:
         flags.append((f" ✖ {why}", "bad"))
     return flags

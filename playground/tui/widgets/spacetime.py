@@ -18,8 +18,8 @@ from playground.views.diagram import DiagramStep, StepLog, diagram_line
 from playground.views.overview import (
     ZOOMS,
     Landmark,
+    Overview,
     Span,
-    Survey,
     overview_line,
     span_lines,
     step_at,
@@ -60,8 +60,8 @@ class SpaceTime(CursorLines):
     def __init__(self, session: Session) -> None:
         super().__init__(id="diagram", title="space-time")
         self._session = session
-        self.chronicle = StepLog(session)
-        self.survey = Survey(session)
+        self.step_log = StepLog(session)
+        self.overview = Overview(session)
         self.clocks = False
         self.size_of_row = 1
         self._exact = 0  # the selected step within a zoomed-out row
@@ -70,7 +70,7 @@ class SpaceTime(CursorLines):
         self._pointing = False
         self._sliding = False
         self._fit = (0, 0), Lanes.fit(session.world.rules.pids, 80)
-        self._told: dict[int, tuple[DiagramStep, object, Line]] = {}
+        self._cache: dict[int, tuple[DiagramStep, object, Line]] = {}
 
     @property
     def _present(self) -> int:
@@ -78,7 +78,7 @@ class SpaceTime(CursorLines):
 
     @property
     def lanes(self) -> Lanes:
-        columns, last = self.columns, len(self.chronicle)
+        columns, last = self.columns, len(self.step_log)
         if self._fit[0] != (columns, len(str(last))):
             lanes = Lanes.fit(self._session.world.rules.pids, columns, last)
             self._fit = (columns, len(str(last))), lanes
@@ -90,7 +90,7 @@ class SpaceTime(CursorLines):
         if not self.count():
             return 0
         first = self.cursor * self.size_of_row + 1
-        last = min(first + self.size_of_row - 1, len(self.chronicle))
+        last = min(first + self.size_of_row - 1, len(self.step_log))
         return self._exact if first <= self._exact <= last else last
 
     def choose(self, step: int) -> None:
@@ -120,14 +120,14 @@ class SpaceTime(CursorLines):
         self.place((step - 1) // self.size_of_row)
 
     @property
-    def _telling(self) -> bool:
+    def _selecting(self) -> bool:
         """Whether the selected step and its causal relations are marked."""
         return self.has_focus or self._pointing
 
     def zoom(self, by: int) -> bool:
         """Zoom out (1) or in (-1). Return False at the limit."""
         index = ZOOMS.index(self.size_of_row) + by
-        enough = index <= 0 or (ZOOMS[index - 1 :] and ZOOMS[index - 1] < len(self.chronicle))
+        enough = index <= 0 or (ZOOMS[index - 1 :] and ZOOMS[index - 1] < len(self.step_log))
         if not (0 <= index < len(ZOOMS) and enough):
             return False
         step, self.size_of_row = self.step, ZOOMS[index]
@@ -137,10 +137,10 @@ class SpaceTime(CursorLines):
         self.post_message(self.Zoomed())
         return True
 
-    def told(self, columns: int = COLUMNS) -> tuple[str, list[Line]]:
+    def describe(self, columns: int = COLUMNS) -> tuple[str, list[Line]]:
         """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
-            event, before = self.chronicle[self.step].event, self.chronicle.state(self.step - 1)
+            event, before = self.step_log[self.step].event, self.step_log.state(self.step - 1)
             action = self._session.history.deed(self.step)
             return f"step {self.step}", past_lines(event, before, action, columns)
         span = self._span(self.cursor)
@@ -148,7 +148,7 @@ class SpaceTime(CursorLines):
 
     def _span(self, index: int) -> Span:
         first = index * self.size_of_row + 1
-        return self.survey.span(first, min(first + self.size_of_row - 1, len(self.chronicle)))
+        return self.overview.span(first, min(first + self.size_of_row - 1, len(self.step_log)))
 
     def head(self) -> Line:
         head = clip_line(self.lanes.head(), self.columns + self.scroll_offset.x)
@@ -158,7 +158,7 @@ class SpaceTime(CursorLines):
         return line((scale, "now"), *head[1:])
 
     def count(self) -> int:
-        last = len(self.chronicle) if self._until is None else self._until
+        last = len(self.step_log) if self._until is None else self._until
         return -(-last // self.size_of_row)
 
     def line(self, index: int) -> Line:
@@ -168,29 +168,29 @@ class SpaceTime(CursorLines):
             row = overview_line(self.lanes, self._span(index), self.size_of_row, now, chosen)
             return elide_line(row, self.measure())
         step = index + 1
-        clock = self.chronicle.clock(step) if self.clocks else None
+        clock = self.step_log.clock(step) if self.clocks else None
         order = self._orders.get(step, "none")
-        moment = self.chronicle.row(step)
+        moment = self.step_log.row(step)
         here = (step > now) - (step < now)
         room = self.columns + self.scroll_offset.x
         seen = self.lanes, self.measure(), here, order, clock, room
-        known = self._told.get(step)
+        known = self._cache.get(step)
         if known is None or known[0] is not moment or known[1] != seen:
             row = diagram_line(self.lanes, moment, now, order, clock, room)
             row = elide_line(row, self.measure())
-            if len(self._told) >= KEPT:
-                self._told.clear()
-            known = self._told[step] = moment, seen, row
+            if len(self._cache) >= KEPT:
+                self._cache.clear()
+            known = self._cache[step] = moment, seen, row
         return known[2]
 
     def _mark(self) -> None:
         """Compute the causal order of the visible steps relative to the selected one."""
         self._orders = {}
-        if self._telling and self.step and self.size_of_row == 1:
+        if self._selecting and self.step and self.size_of_row == 1:
             first = self.scroll_offset.y + 1
             last = min(self.scroll_offset.y + self.rows, self.count())
             if first <= self.step <= last:
-                self._orders = self.chronicle.orders(self.step, range(first, last + 1))
+                self._orders = self.step_log.orders(self.step, range(first, last + 1))
 
     def sync(self) -> None:
         self._mark()
@@ -213,14 +213,14 @@ class SpaceTime(CursorLines):
         """Follow the selected step's arrow to its sender or receiver. Return False if there is
         none.
         """
-        other = self.chronicle.along(self.step, by) if self.step else None
+        other = self.step_log.along(self.step, by) if self.step else None
         if other is not None:
             self.choose(other)
         return other is not None
 
     def to_landmark(self, by: int) -> Landmark | None:
         """Select and return the next or previous landmark, if there is one."""
-        marks = self.survey.landmarks()
+        marks = self.overview.landmarks()
         ahead = [m for m in marks if m.step > self.step] if by > 0 else []
         behind = [m for m in marks if 0 < m.step < self.step] if by < 0 else []
         found = next(iter(ahead or behind[::-1]), None)
@@ -247,7 +247,7 @@ class SpaceTime(CursorLines):
 
     def highlighted(self, index: int) -> bool:
         """Show the cursor only while a step is selected; the current step has its own marker."""
-        return self._telling and super().highlighted(index)
+        return self._selecting and super().highlighted(index)
 
     def action_scroll_left(self) -> None:
         self.shift(-1)
@@ -266,7 +266,7 @@ class SpaceTime(CursorLines):
     def action_slide(self, by: int) -> None:
         """Go back or forward by as many steps as one row holds."""
         now, size = self._session.state.step, self.size_of_row
-        self.post_message(self.Travel(max(0, min(now + by * size, len(self.chronicle)))))
+        self.post_message(self.Travel(max(0, min(now + by * size, len(self.step_log)))))
 
     # ---- the lower edge is a bar of the whole run
 
@@ -279,8 +279,8 @@ class SpaceTime(CursorLines):
         if upper:
             return self._hinted(super().edge(upper))
         tag = "focus" if self.has_focus else "frame"
-        chosen = self.step if self._telling else self._present
-        bar = time_bar(self.survey, self._present, chosen, self._bar)
+        chosen = self.step if self._selecting else self._present
+        bar = time_bar(self.overview, self._present, chosen, self._bar)
         return line(
             ("╰─", tag), *bar, (f" {self._remark} " if self._remark else "", "dim"), ("─╯", tag)
         )
@@ -302,7 +302,7 @@ class SpaceTime(CursorLines):
 
     def on_mouse_down(self, event: events.MouseDown) -> None:
         on_bar = event.y == self.outer_size.height - 1 and 0 <= event.x - 2 < self._bar
-        if on_bar and len(self.chronicle):
+        if on_bar and len(self.step_log):
             self._sliding = True
             self.capture_mouse()
             self.choose(self._step_at(event))
@@ -320,7 +320,7 @@ class SpaceTime(CursorLines):
     def _step_at(self, event: events.MouseEvent) -> int:
         """Return the step under the mouse on the bar."""
         column = max(0, min(event.x - 2, self._bar - 1))
-        return step_at(column, len(self.chronicle), self._bar)
+        return step_at(column, len(self.step_log), self._bar)
 
     def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
         if event.ctrl:

@@ -8,7 +8,7 @@ from textual.geometry import NULL_OFFSET, NULL_SPACING, Region, Size
 from textual.layout import ArrangeResult, Layout, WidgetPlacement
 from textual.widget import Widget
 
-from playground.tui.widgets.ground import Ground
+from playground.tui.widgets.backdrop import Backdrop
 
 
 class _FixedLayout(Layout):
@@ -28,7 +28,7 @@ class _FixedLayout(Layout):
         ]
 
 
-class Tiles(Ground):
+class Tiles(Backdrop):
     def __init__(self) -> None:
         super().__init__()
         self._fixed = _FixedLayout()

@@ -7,7 +7,7 @@ import pytest
 from playground.catalog.catalog import load
 from playground.protocol import Model
 from playground.session.session import Session
-from playground.tui.widgets.wanted import Wanted
+from playground.tui.widgets.message_filter import MessageFilter
 
 
 @pytest.fixture
@@ -19,14 +19,14 @@ def paxos() -> Session:
 
 
 def fitting(session: Session, words: str) -> list[str]:
-    wanted = Wanted(session.world.rules.pids)
-    wanted.want(words)
-    return again(wanted, session)
+    message_filter = MessageFilter(session.world.rules.pids)
+    message_filter.set_words(words)
+    return again(message_filter, session)
 
 
-def again(wanted: Wanted, session: Session) -> list[str]:
+def again(message_filter: MessageFilter, session: Session) -> list[str]:
     flights = session.state.flights
-    return [flights[key].name for key in wanted.among(sorted(flights), session.state)]
+    return [flights[key].name for key in message_filter.among(sorted(flights), session.state)]
 
 
 def receivers(session: Session, words: str) -> set[str]:
@@ -52,25 +52,25 @@ def test_why_a_message_is_stuck_is_told_in_full_and_in_brief(paxos: Session) -> 
 
 
 def test_what_was_stuck_is_looked_at_anew_at_each_moment(paxos: Session) -> None:
-    wanted = Wanted(paxos.world.rules.pids)
-    wanted.want("down")
-    assert not again(wanted, paxos)
+    message_filter = MessageFilter(paxos.world.rules.pids)
+    message_filter.set_words("down")
+    assert not again(message_filter, paxos)
     paxos.say("crash a1")
-    assert len(again(wanted, paxos)) == 1
+    assert len(again(message_filter, paxos)) == 1
     paxos.say("recover a1")
-    assert not again(wanted, paxos)
+    assert not again(message_filter, paxos)
 
 
 def test_what_a_message_says_is_looked_at_anew_once_it_is_another_one(paxos: Session) -> None:
-    wanted = Wanted(paxos.world.rules.pids)
-    wanted.want("held")
+    message_filter = MessageFilter(paxos.world.rules.pids)
+    message_filter.set_words("held")
     paxos.say("hold m3")
-    assert again(wanted, paxos) == ["m3"]
+    assert again(message_filter, paxos) == ["m3"]
     paxos.say("release m3")
-    assert not again(wanted, paxos)
-    wanted.want("edited (9,")
+    assert not again(message_filter, paxos)
+    message_filter.set_words("edited (9,")
     paxos.say("edit m4 n=(9,p1)")
-    assert len(again(wanted, paxos)) == 1
+    assert len(again(message_filter, paxos)) == 1
 
 
 def test_in_order_all_but_the_first_message_of_a_link_are_stuck() -> None:

@@ -13,14 +13,14 @@ from playground.session.state import State
 from playground.session.verdicts import Slowly, Word
 from playground.tui.session.open_session import OpenSession
 
-PATIENCE = 0.15
+IDLE = 0.15
 """The idle time in seconds before slow verdicts are computed."""
 
-SLICE, BREATH = 0.005, 0.002
+SLICE, PAUSE = 0.005, 0.002
 """The length in seconds of one slice of work, and of the pause for keys and drawing after it."""
 
 
-class Judge:
+class IdleVerdicts:
     """Computes the verdicts for a screen's current state and passes them to `show`."""
 
     def __init__(
@@ -29,26 +29,26 @@ class Judge:
         self._screen = screen
         self._opened = opened
         self._show = show
-        self._judging: Timer | None = None
+        self._timer: Timer | None = None
 
     def soon(self) -> None:
         """Schedule the verdicts for the next idle period."""
-        self.no_more()
+        self.cancel()
         session = self._opened.session
         goals = {p.name for p in session.properties if p.kind == "eventually"}
         broken = {b.property for b in session.state.broken}
         if goals - set(session.state.goals) - broken:
-            slowly = partial(self._judge, session.state, session.judging())
-            self._judging = self._screen.set_timer(PATIENCE, slowly)
+            slowly = partial(self._compute, session.state, session.judging())
+            self._timer = self._screen.set_timer(IDLE, slowly)
 
-    def no_more(self) -> None:
-        if self._judging is not None:
-            self._judging.stop()
-            self._judging = None
+    def cancel(self) -> None:
+        if self._timer is not None:
+            self._timer.stop()
+            self._timer = None
 
-    def _judge(self, state: State, slowly: Slowly[dict[str, Word]]) -> None:
+    def _compute(self, state: State, slowly: Slowly[dict[str, Word]]) -> None:
         """Compute for one time slice, and schedule the next unless the state has changed."""
-        self._judging = None
+        self._timer = None
         until = perf_counter() + SLICE
         while self._opened.session.state is state:
             try:
@@ -57,5 +57,5 @@ class Judge:
                 self._show(stop.value)
                 return
             if perf_counter() > until:
-                self._judging = self._screen.set_timer(BREATH, partial(self._judge, state, slowly))
+                self._timer = self._screen.set_timer(PAUSE, partial(self._compute, state, slowly))
                 return

@@ -6,7 +6,7 @@ from textual.containers import Container
 from textual.widget import Widget
 
 
-class Ground(Container):
+class Backdrop(Container):
     """A container that draws only its background colour, so Textual need not render it at each
     step.
     """
@@ -14,7 +14,7 @@ class Ground(Container):
     BLANK = True
 
 
-def take(widget: Widget, rows: int | None) -> bool:
+def set_height(widget: Widget, rows: int | None) -> bool:
     """Set a widget's height (None for the style sheet's) and return whether it changed.
 
     An unchanged height is not assigned, because that would trigger a layout.

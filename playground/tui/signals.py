@@ -15,7 +15,7 @@ GRACE = 3.0
 """The time in seconds that the app has to exit cleanly after a signal."""
 
 
-def when_killed(leave: Callable[[int], object]) -> None:
+def on_termination(leave: Callable[[int], object]) -> None:
     """Call `leave` with the exit status in the running loop on SIGTERM or SIGHUP.
 
     The loop may be stuck, since Textual blocks forever on writes to a closed terminal. The handler

@@ -11,7 +11,7 @@ from playground.session.state import InFlightMessage, State
 from playground.views.view import in_brief, queue_row, spelled
 
 
-class Wanted:
+class MessageFilter:
     """The filter's words, with a cache of each message's text.
 
     A message's content never changes, so it is searched once. The reason why it cannot be delivered
@@ -22,10 +22,10 @@ class Wanted:
         self.words: tuple[str, ...] = ()
         self._pids = frozenset(pid.lower() for pid in pids)
         self._sought: list[str] = []
-        self._told: dict[int, tuple[InFlightMessage, str]] = {}
+        self._texts: dict[int, tuple[InFlightMessage, str]] = {}
         self._lacking: dict[int, tuple[InFlightMessage, list[str]]] = {}
 
-    def want(self, words: str) -> None:
+    def set_words(self, words: str) -> None:
         """Set the filter's words."""
         self.words = tuple(words.lower().split())
         self._sought = [self._meant(word) for word in self.words]
@@ -33,8 +33,8 @@ class Wanted:
 
     def among(self, keys: Sequence[int], state: State) -> list[int]:
         """Return the keys of the matching messages, in the given order."""
-        if len(self._told) > 2 * len(keys):
-            self._told, self._lacking = {}, {}  # most of them have arrived
+        if len(self._texts) > 2 * len(keys):
+            self._texts, self._lacking = {}, {}  # most of them have arrived
         flights, lacking = state.flights, self._lacking
         stuck = not flows(state.world)
         reasons: dict[Link | int, str] = {}
@@ -52,11 +52,11 @@ class Wanted:
         """Return the words that appear neither in a message's fields nor in the fixed part of its
         row.
         """
-        known = self._told.get(flight.key)
+        known = self._texts.get(flight.key)
         if known is None or known[0] is not flight:
             row, fields = queue_row(state, flight), spelled(flight.envelope.message)
-            told = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *row.flags)
-            known = self._told[flight.key] = flight, f" {' '.join(told)} ".lower()
+            parts = (row.id, f"{row.src}>{row.dst}", row.label, row.what, fields, *row.flags)
+            known = self._texts[flight.key] = flight, f" {' '.join(parts)} ".lower()
         return [word for word in self._sought if word not in known[1]]
 
     def _meant(self, word: str) -> str:

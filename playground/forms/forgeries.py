@@ -32,33 +32,47 @@ REFUSED = 2
 """The number of rejected messages to offer if none is accepted."""
 
 
-class Lie(NamedTuple):
+class Forgery(NamedTuple):
     """A forged message and the preview of its delivery."""
 
     message: Message
-    heard: Preview
+    reaction: Preview
 
 
-def lies(
-    session: Session, state: State, src: Pid, dst: Pid, kind: type[Message], said: Message | None
-) -> list[Lie]:
-    """Return alternatives to the original message `said`, best first.
+def forgeries(
+    session: Session,
+    state: State,
+    src: Pid,
+    dst: Pid,
+    kind: type[Message],
+    original: Message | None,
+) -> list[Forgery]:
+    """Return alternatives to the original message `original`, best first.
 
     In `state`, src must be Byzantine. Rejected messages are returned only if none is accepted.
     """
-    believed: dict[Message, Lie] = {}
-    refused: dict[Message, Lie] = {}
-    for message in islice(_ideas(session, state, src, dst, kind, said), TRIED):
-        lie = _mended(session, state, Envelope(src, dst, message))
-        if lie is not None and lie.message != said:
-            (refused if lie.heard.idle else believed).setdefault(lie.message, lie)
-    if not believed:  # sending the receiver's default has no effect but is still a forgery
-        return [lie for lie in refused.values() if said is None or not lie.heard.refused][:REFUSED]
-    return sorted(believed.values(), key=lambda lie: _moved(said, lie.message))[:SHOWN]
+    accepted: dict[Message, Forgery] = {}
+    refused: dict[Message, Forgery] = {}
+    for message in islice(_candidates(session, state, src, dst, kind, original), TRIED):
+        forgery = _corrected(session, state, Envelope(src, dst, message))
+        if forgery is not None and forgery.message != original:
+            (refused if forgery.reaction.idle else accepted).setdefault(forgery.message, forgery)
+    if not accepted:  # sending the receiver's default has no effect but is still a forgery
+        return [
+            forgery
+            for forgery in refused.values()
+            if original is None or not forgery.reaction.refused
+        ][:REFUSED]
+    return sorted(accepted.values(), key=lambda forgery: _moved(original, forgery.message))[:SHOWN]
 
 
-def _ideas(
-    session: Session, state: State, src: Pid, dst: Pid, kind: type[Message], said: Message | None
+def _candidates(
+    session: Session,
+    state: State,
+    src: Pid,
+    dst: Pid,
+    kind: type[Message],
+    original: Message | None,
 ) -> Iterator[Message]:
     """Yield the protocol's own forgeries, then the original message with one field changed."""
     known = [
@@ -67,7 +81,7 @@ def _ideas(
         if (e.src, e.dst) == (src, dst) and type(e.message) is kind
     ]
     yield from known
-    for like in [said] if said is not None else known[:1]:
+    for like in [original] if original is not None else known[:1]:
         for field in event_fields(kind, session, {}, like):
             hint = fields_of(kind)[field.name]
             old, more = getattr(like, field.name), list[str]()
@@ -98,27 +112,27 @@ def offered(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
     return ()
 
 
-def _mended(session: Session, state: State, envelope: Envelope) -> Lie | None:
+def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | None:
     """Correct the fields that the receiver checks, such as a digest, and preview the message.
 
     Return None if it needs a signature that the sender cannot produce.
     """
     message = envelope.message
     try:
-        _, heard = arrival(session, state, Forge(envelope))
-        if heard.wants:
-            other = replace(message, **heard.wants)
+        _, reaction = arrival(session, state, Forge(envelope))
+        if reaction.required:
+            other = replace(message, **reaction.required)
             _, better = arrival(session, state, Forge(replace(envelope, message=other)))
             if not better.idle:
-                return Lie(other, better)
+                return Forgery(other, better)
     except BadInput:
         return None
-    return Lie(message, heard)
+    return Forgery(message, reaction)
 
 
-def _moved(said: Message | None, message: Message) -> int:
+def _moved(original: Message | None, message: Message) -> int:
     """Count the differing numeric fields, which say where a message belongs, such as its round."""
-    return sum(_is_place(new) for _, new in _differing(said or message, message))
+    return sum(_is_place(new) for _, new in _differing(original or message, message))
 
 
 def _is_place(value: Any) -> bool:
@@ -131,11 +145,11 @@ def called(messages: Sequence[Message]) -> dict[Message, str]:
         return {}
     first, *rest = messages
     names: dict[str, Message] = {}
-    common = sorted(first.names(), key=lambda name: _tells(getattr(first, name)))
+    common = sorted(first.names(), key=lambda name: _informativeness(getattr(first, name)))
     for message in rest:
-        told = {n: new for n, new in _differing(first, message) if new is not None}
-        field = min(told, key=lambda n: len(_brief(n, told[n])), default=common[-1])
-        if not names and not _is_place(told.get(field)):
+        changed = {n: new for n, new in _differing(first, message) if new is not None}
+        field = min(changed, key=lambda n: len(_brief(n, changed[n])), default=common[-1])
+        if not names and not _is_place(changed.get(field)):
             common.append(field)
         name = _brief(field, getattr(message, field))
         names[short(getattr(message, field)) if name in names else name] = message
@@ -145,7 +159,7 @@ def called(messages: Sequence[Message]) -> dict[Message, str]:
     return {first: own, **{message: name for name, message in names.items()}}
 
 
-def _tells(value: Any) -> int:
+def _informativeness(value: Any) -> int:
     """Rank how well a value identifies a message: words best, numbers and empty sets worst."""
     return 0 if _is_place(value) or value == frozenset() else 2 if isinstance(value, str) else 1
 
@@ -158,5 +172,5 @@ def _brief(name: str, value: Any) -> str:
     """Format a field briefly, without its signatures."""
     while isinstance(value, Signed):
         value = value.body
-    said = re.sub(r", signed \w+", "", brief(value))
-    return f"{name}={said}" if isinstance(value, int) else said
+    text = re.sub(r", signed \w+", "", brief(value))
+    return f"{name}={text}" if isinstance(value, int) else text

@@ -15,7 +15,7 @@ WIDEST = 24
 """The width to which a tile with short text may grow."""
 
 
-def poster(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
+def large_pictures(pictures: Drawings, columns: int, rows: int, hues: Hues) -> list[Line]:
     """Draw the pictures centred in `columns`, within `rows`."""
     notes = [note_lines(now, columns) for now, _ in pictures]
     room = rows - sum(map(len, notes)) - len(pictures) + 1
