@@ -7,7 +7,7 @@ from random import Random
 from typing import Any
 
 from playground.histories import history as histories
-from playground.histories.linear import Linearity
+from playground.histories.linear import LinearizabilityResult
 from playground.histories.linear import linearizable as check_linearizable
 from playground.histories.objects import CasRegister
 from playground.programs.clients import Operation, Request, field, history, operations
@@ -67,7 +67,7 @@ def _converted(
     return histories.Operation(op.client, f, value, result, outcome, op.invoked, op.responded, key)
 
 
-def _check(register_history: histories.History) -> Linearity:
+def _check(register_history: histories.History) -> LinearizabilityResult:
     return check_linearizable(register_history, CasRegister())
 
 
