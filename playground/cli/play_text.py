@@ -14,7 +14,7 @@ from playground.session.events import StepRecord
 from playground.session.state import cost
 from playground.text.english import listed, sentence
 from playground.text.markdown import paragraphs
-from playground.text.property_names import labelled
+from playground.text.property_names import full_titles
 from playground.text.styled_text import plain
 from playground.views.narration import narrate
 from playground.views.picture_export import captioned
@@ -94,7 +94,7 @@ class PlaybackPrinter:
 
     def _summary(self) -> Iterable[str]:
         session = self._playback.session
-        titles = {p.name: labelled(p.name, p.label) for p in session.properties}
+        titles = full_titles(session.properties)
         words: dict[str, list[str]] = {}
         for name, word in session.verdicts().items():
             words.setdefault(word, []).append(titles[name])

@@ -18,7 +18,7 @@ from playground.cli.simulate import Asks, by_role
 from playground.text.english import listed
 from playground.text.errors import BadInput
 from playground.text.numbers import fraction, is_count
-from playground.text.property_names import labelled
+from playground.text.property_names import full_title, verdict_phrase
 from playground.values import Map
 
 if TYPE_CHECKING:
@@ -182,7 +182,7 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: 
     say()
     for broken in found.given_up:
         steps = "1 step" if len(broken.trace) == 1 else f"{len(broken.trace)} steps"
-        name = labelled(broken.property.name, broken.property.label)
+        name = full_title(broken.property.name, broken.property.label)
         say(
             f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}.", hang=2
         )
@@ -276,7 +276,7 @@ def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
     broken = found.result.violation
     assert broken is not None
     p = broken.property
-    phrase = labelled(p.name, p.label, broken.phrase().removeprefix(f"{p.name} "))
+    phrase = verdict_phrase(p, broken.phrase().removeprefix(f"{p.name} "))
     say(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
     if found.bug:
         say("The property's assumptions hold in this run, so this is a bug.")

@@ -10,7 +10,7 @@ from playground.protocol.measures import Number
 from playground.simulation.simulate import BrokenInRun, Plan, Summary
 from playground.simulation.spread import histogram, spread
 from playground.text.english import listed
-from playground.text.property_names import labelled
+from playground.text.property_names import full_title
 
 WORDS = ("holds", "violated", "reached", "blocked", "livelock", "open")
 NUMBERS = ("min", "median", "max")
@@ -53,7 +53,7 @@ def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
 
 
 def _title(summary: Summary, name: str) -> str:
-    return labelled(name, summary.labels.get(name, ""))
+    return full_title(name, summary.labels.get(name, ""))
 
 
 def _counted(verdicts: Mapping[str, int]) -> str:

@@ -19,8 +19,8 @@ from playground.session_search.search_request import (
     spelled,
     usual,
 )
+from playground.text.property_names import full_title
 from playground.text.styled_text import Line, line, prose, visible
-from playground.views.properties import full_title
 
 ANY = "any"
 """The choice that checks every property."""

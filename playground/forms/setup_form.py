@@ -16,9 +16,9 @@ from playground.catalog.settings import playable_nodes, settings
 from playground.forms.form import Form, FormField, Values, choice, free, typed
 from playground.protocol import Layers
 from playground.text.errors import BadInput
+from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, prose, visible
 from playground.values import text
-from playground.views.properties import full_titles
 
 NO_BUG = "none"
 

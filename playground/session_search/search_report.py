@@ -22,7 +22,7 @@ from playground.session_search.search_request import (
     usual,
 )
 from playground.text.errors import BadInput
-from playground.text.property_names import labelled
+from playground.text.property_names import verdict_phrase
 from playground.text.styled_text import short
 
 MINIMAL = {
@@ -116,7 +116,7 @@ def _steps(number: int) -> str:
 def _breaks(broken: Violation, steps: int) -> str:
     p = broken.property
     verdict = broken.phrase().removeprefix(f"{p.name} ")
-    return f"{labelled(p.name, p.label, f'{verdict} after {_steps(steps)}')}: {broken.why()}."
+    return f"{verdict_phrase(p, f'{verdict} after {_steps(steps)}')}: {broken.why()}."
 
 
 def _reached(wanted: Property, steps: int) -> str:

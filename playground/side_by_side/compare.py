@@ -20,8 +20,8 @@ from playground.side_by_side.lane_command import Turn, take_turn
 from playground.side_by_side.partition_status import PartitionStatus, partition_status
 from playground.text.errors import BadInput, unknown
 from playground.text.grammar import WORDS, parse
+from playground.text.property_names import full_title
 from playground.values import Map, text
-from playground.views.properties import full_title
 
 GOAL_PHRASES = {
     "reached": "is reached",

@@ -13,10 +13,10 @@ from playground.side_by_side.partition_status import (
     partition_status,
     phases,
 )
+from playground.text.property_names import short_titles
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.values import replace
 from playground.views.pictures import drawings, figure, is_cut
-from playground.views.properties import short_titles
 from playground.views.view import SIGNS, NodeView, node_view
 
 TAGS = {"reached": "good", "holds": "good", "open": "warn"}

@@ -10,8 +10,8 @@ from playground.session.verdicts import Word
 from playground.side_by_side.compare import SideBySide
 from playground.side_by_side.lane_view import TAGS
 from playground.side_by_side.partition_status import phases
+from playground.text.property_names import short_titles
 from playground.text.styled_text import Line, line, pad, visible, width
-from playground.views.properties import short_titles
 from playground.views.view import SIGNS
 
 

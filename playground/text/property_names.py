@@ -1,23 +1,36 @@
-"""Formats a property's fixed name together with its label from the literature."""
+"""Property names for display: the label from the literature, and the fixed name that users type."""
 
 from __future__ import annotations
 
-import re
+from collections.abc import Iterable
+
+from playground.protocol.properties import Property
 
 
 def distinct_label(name: str, label: str) -> str:
-    """Return the label, or "" if it differs from the name only in case and punctuation."""
-    return "" if _letters(label) == _letters(name) else label
+    """Return the label, or "" if it only repeats the name."""
+    return "" if label.lower().replace(" ", "_").replace("-", "_") == name else label
 
 
-def labelled(name: str, label: str, verdict: str = "") -> str:
-    """Format a property as "same_log (State Machine Safety)" or "same_log is violated (...)".
+def verdict_phrase(p: Property, verdict: str) -> str:
+    """Return "leaders_have_it_all is violated (Leader Completeness)".
 
-    The verdict follows the name directly, so that scripts can match it with or without a label.
+    The verdict follows the name directly, because users' scripts match "NAME is violated".
     """
-    phrase = f"{name} {verdict}".rstrip()
-    return f"{phrase} ({label})" if distinct_label(name, label) else phrase
+    label = distinct_label(p.name, p.label)
+    return f"{p.name} {verdict} ({label})" if label else f"{p.name} {verdict}"
 
 
-def _letters(words: str) -> str:
-    return re.sub(r"[\W_]+", "", words).lower()
+def full_title(name: str, label: str) -> str:
+    """Return "Leader Completeness (leaders_have_it_all)", or the name if the label adds nothing."""
+    return f"{label} ({name})" if distinct_label(name, label) else name
+
+
+def full_titles(properties: Iterable[Property]) -> dict[str, str]:
+    """Return the `full_title` of each property by name."""
+    return {p.name: full_title(p.name, p.label) for p in properties}
+
+
+def short_titles(properties: Iterable[Property]) -> dict[str, str]:
+    """Return the label of each property, or else its name, for places too narrow for both."""
+    return {p.name: p.label or p.name for p in properties}

@@ -8,9 +8,9 @@ from playground.session.branch import Branch
 from playground.session.history import History
 from playground.session.session import Session
 from playground.session.state import State
+from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, line, visible
 from playground.views.node_rows import field_rows
-from playground.views.properties import full_titles
 from playground.views.timers import timer_views
 from playground.views.view import event_text
 

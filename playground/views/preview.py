@@ -29,10 +29,10 @@ from playground.text import commands as c
 from playground.text.delta import change_label
 from playground.text.elision import elide_line
 from playground.text.errors import BadInput
+from playground.text.property_names import full_titles
 from playground.text.styled_text import Line, length, line, wrap
 from playground.values import Map, Record, replace
 from playground.views.guards import GuardResult
-from playground.views.properties import full_titles
 from playground.views.trace import NESTED, Call, TraceLine, last_condition, listing, source, traced
 from playground.views.view import down_since, event_text, happened, refuses
 

@@ -22,6 +22,7 @@ from playground.session.state import InFlightMessage, State
 from playground.session.verdicts import Word, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, snake
+from playground.text.property_names import full_title
 from playground.text.signatures import brief
 from playground.text.styled_text import Cell, Line, short, visible
 from playground.values import Record, replace
@@ -33,7 +34,6 @@ from playground.views.node_rows import (
     status_of,
 )
 from playground.views.partitions import partition_of
-from playground.views.properties import full_title
 from playground.views.timers import TimerView, timer_views
 
 

@@ -15,9 +15,9 @@ from tests.cli.conftest import Cli
         (["explain"], "- **right** (Validity), always: "),
         (["search"], "right is violated (Validity): "),
         (["fuzz", "--steps", "500", "--jobs", "1"], "right is violated (Validity): "),
-        (["simulate"], "right (Validity) was violated."),
-        (["simulate"], "answered (Termination)  reached"),
-        (["simulate", "--vary", "clients=1,2"], "answered (Termination)  reached"),
+        (["simulate"], "Validity (right) was violated."),
+        (["simulate"], "Termination (answered)  reached"),
+        (["simulate", "--vary", "clients=1,2"], "Termination (answered)  reached"),
     ],
 )
 def test_text_shows_the_label(cli: Cli, echo_wrong: Path, command: list[str], line: str) -> None:
@@ -28,12 +28,12 @@ def test_text_shows_the_label(cli: Cli, echo_wrong: Path, command: list[str], li
 def test_play_shows_the_label_of_each_verdict(cli: Cli, echo_wrong: Path, tmp_path: Path) -> None:
     cli("new", "scenario", tmp_path / "lesson", "--of", echo_wrong)
     out = cli("play", tmp_path / "lesson.toml").out
-    assert "Violated: right (Validity), " in out and "Reached: answered (Termination)." in out
+    assert "Violated: Validity (right), " in out and "Reached: Termination (answered)." in out
 
 
 def test_fuzz_lists_checked_properties_with_their_labels(cli: Cli, echo: Path) -> None:
     out = cli("fuzz", echo, "--steps", "200", "--jobs", "1").out
-    assert "Checked: right (Validity) and answered (Termination)." in out
+    assert "Checked: Validity (right) and Termination (answered)." in out
 
 
 def test_json_has_the_label_beside_the_name(cli: Cli, echo_wrong: Path) -> None:

@@ -20,7 +20,7 @@ from playground.session.verdicts import Blame, blame, promised
 from playground.session_search.counterexample import follow, lines, told
 from playground.session_search.fuzz.liveness import is_dead_end, live_run
 from playground.text.english import listed
-from playground.text.property_names import labelled
+from playground.text.property_names import verdict_phrase
 
 SHRINK_STEPS = 300_000
 """The step budget for shrinking a failure."""
@@ -50,7 +50,7 @@ class Finding:
     def headline(self) -> str:
         verbs = {"safety": "is violated", "dead_end": "can no longer be reached"}
         verb = verbs.get(self.kind, "was not reached")
-        return f"{labelled(self.property.name, self.property.label, verb)}: {self.why}."
+        return f"{verdict_phrase(self.property, verb)}: {self.why}."
 
     def assessment(self) -> str:
         if self.blame.left:

@@ -14,7 +14,7 @@ from playground.session_search.fuzz.finding import Finding
 from playground.session_search.save_run import HOLDS, NO_BUG, regression_test
 from playground.text.english import listed
 from playground.text.errors import BadInput
-from playground.text.property_names import labelled
+from playground.text.property_names import full_titles
 from playground.text.writing import write_text
 
 Reason = Literal["seconds", "steps", "interrupt"]
@@ -84,7 +84,7 @@ class FuzzResult:
 
     def coverage(self) -> list[str]:
         """Return sentences about what was and was not checked."""
-        titles = {p.name: labelled(p.name, p.label) for p in self.session.properties}
+        titles = full_titles(self.session.properties)
         done, left = ([titles[name] for name in names] for names in (self.checked, self.unchecked))
         checked = listed(done) if done else "only that no handler raises an exception"
         skipped = [f"Not checked: {listed(left)}."] if left else []

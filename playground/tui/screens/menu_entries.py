@@ -230,7 +230,7 @@ def preview(entry: MenuEntry) -> tuple[Line, ...]:
 
 def _about_protocol(entry: MenuEntry) -> list[Line]:
     from playground.catalog.catalog import load
-    from playground.views.properties import full_titles
+    from playground.text.property_names import full_titles
 
     try:
         protocol = load(entry.name)
