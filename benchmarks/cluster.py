@@ -17,7 +17,7 @@ from playground.catalog.catalog import load
 from playground.search import Bounds, Faults, search
 from playground.search.result import Result
 from playground.session.session import Session
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_options import SearchOptions
 from tests.search.models import agreement, paxos
 
@@ -31,7 +31,7 @@ Search = Callable[[str], Result]
 def traitors(cluster: str) -> Result:
     """Run one search for each general that may be the traitor."""
     quarry = SearchOptions(corrupt=1, forgeries=2, bounds=Bounds(), cluster=cluster)
-    return hunt(Session(load("synchronous/om"), {"n": 4}), quarry).result
+    return find_violation(Session(load("synchronous/om"), {"n": 4}), quarry).result
 
 
 def walks(cluster: str) -> Result:

@@ -17,7 +17,7 @@ from typing import Any
 
 from benchmarks.baseline import Baseline, Delay, fifo, random
 from playground.catalog.catalog import load
-from playground.session.history import uninterrupted
+from playground.session.history import gc_paused
 from playground.session.schedule import FairSchedule, RandomSchedule
 from playground.session.session import Session
 
@@ -82,7 +82,7 @@ def timed(work: Callable[[], object]) -> float:
 def cpu(work: Callable[[], object]) -> float:
     """Time `work` with the garbage collector off, as it is in a session's runs."""
     gc.collect()
-    with uninterrupted():
+    with gc_paused():
         return timed(work)
 
 

@@ -26,7 +26,7 @@ class Config(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True):
     keys: Annotated[dict[str, Any], msgspec.Meta(description="action = comma-separated keys")] = {}
 
     @property
-    def wishes(self) -> dict[str, Any]:
+    def bindings(self) -> dict[str, Any]:
         """The configured keys by action name, flattening an unquoted `message.drop`, which TOML
         nests.
         """

@@ -10,7 +10,7 @@ import pytest
 from playground.catalog import scenarios
 from playground.catalog.scenario import dump, parse
 from playground.catalog.scenario import load as load_scenario
-from playground.cli.play import tell
+from playground.cli.play import print_playback
 from playground.scripts.playback import Playback
 from playground.scripts.save import as_scenario
 
@@ -27,7 +27,7 @@ def test_it_teaches_plays_as_it_states_reads_well_and_can_be_saved(
     assert one.scenario.lesson
     assert all(step.say or step.ask for step in one.scenario.step)
 
-    status = tell(one)
+    status = print_playback(one)
     told = capsys.readouterr().out
     assert status == 0, told[-500:]
     assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (

@@ -6,7 +6,7 @@ from playground.catalog.catalog import load, names
 from playground.core import Envelope, Forge
 from playground.scripts.report import event
 from playground.search import Faults, search
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.simulation.simulate import workload
@@ -88,8 +88,8 @@ def test_properties_and_pictures_say_that_they_cannot_read_a_state():
 def test_a_search_agrees_with_play_and_goes_beyond_the_listed_forgeries(how):
     run = session(FRAGILE)
     options = {"asks": asks(run), "forgeries": 1, **how}
-    assert hunt(run, SearchOptions(["atomic"], **options)).result.violation is None
-    trace = hunt(run, SearchOptions(**options)).trace
+    assert find_violation(run, SearchOptions(["atomic"], **options)).result.violation is None
+    trace = find_violation(run, SearchOptions(**options)).trace
     assert played(FRAGILE, *trace).verdicts() == {"atomic": "holds", "named": "violated"}
 
 
@@ -104,7 +104,7 @@ def test_the_library_and_the_fuzzer_agree_with_play():
 def test_forgeries_do_not_hide_the_authors_exception_from_a_search():
     run = session(FRAGILE, {"honest": 9})
     with pytest.raises(BadInput, match="KeyError: 9"):
-        hunt(run, SearchOptions(["atomic"], asks=asks(run), forgeries=1))
+        find_violation(run, SearchOptions(["atomic"], asks=asks(run), forgeries=1))
 
 
 def test_a_distant_slot_is_drawn_and_the_gap_is_not_filled():

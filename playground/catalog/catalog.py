@@ -394,9 +394,9 @@ def _warn_of_addresses(protocol: ProtocolFile) -> None:
         own = isinstance(kind, type) and kind.__module__ == protocol.module.__name__
         if own and kind.__repr__ is object.__repr__ and not kind.__subclasses__():
             name, line = kind.__name__, inspect.getsourcelines(kind)[1]
-            said = f"{name} does not print its contents, so runs can't be saved or repeated"
+            message = f"{name} does not print its contents, so runs can't be saved or repeated"
             advice = f"make it a Record, as in class {name}(Record): term: int"
-            warn_explicit(f"{said}; {advice}", UserWarning, protocol.name, line, registry=shown)
+            warn_explicit(f"{message}; {advice}", UserWarning, protocol.name, line, registry=shown)
 
 
 def _are(kind: type[Any], found: object) -> bool:

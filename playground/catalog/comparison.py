@@ -131,12 +131,12 @@ def _of_scenario(source: str, path: Path, protocols: Sequence[str]) -> Compariso
     """Turn a scenario into a comparison, without its expectations. Its set-up and model apply only
     to its own protocol.
     """
-    told = scenario.parse(source, path).scenario
+    parsed = scenario.parse(source, path).scenario
     lanes = [
-        Lane(name, name, told.setup, told.model)
-        if name in (told.protocol, told.protocol.split("/")[-1])
+        Lane(name, name, parsed.setup, parsed.model)
+        if name in (parsed.protocol, parsed.protocol.split("/")[-1])
         else Lane(name, name)
         for name in protocols
     ]
-    steps = [ComparisonStep(step.say, step.do) for step in told.step]
-    return Comparison(told.title, lanes, steps, told.lesson, told.seeds)
+    steps = [ComparisonStep(step.say, step.do) for step in parsed.step]
+    return Comparison(parsed.title, lanes, steps, parsed.lesson, parsed.seeds)

@@ -26,8 +26,8 @@ def in_order() -> list[str]:
 
 def _lesson(name: str) -> tuple[str, int, str]:
     family, _, protocol = name.partition("/")
-    told = _words_of(family)
-    return family, told.index(protocol) if protocol in told else len(told), protocol
+    order = _words_of(family)
+    return family, order.index(protocol) if protocol in order else len(order), protocol
 
 
 @cache

@@ -60,27 +60,27 @@ class Assumptions(msgspec.Struct, forbid_unknown_fields=True, omit_defaults=True
 
     def over(self, default: Model) -> Model:
         """Return the model with these overrides applied."""
-        said = {name: getattr(self, name) for name in self.__struct_fields__}
-        changes = {k: _exact(k, v) for k, v in said.items() if v is not None}
+        given = {name: getattr(self, name) for name in self.__struct_fields__}
+        changes = {k: _exact(k, v) for k, v in given.items() if v is not None}
         return replace(default, **changes)
 
 
 def assumptions_of(model: Model) -> Assumptions:
     """Return the parts of a model that a scenario can express."""
-    said = {name: getattr(model, name) for name in Assumptions.__struct_fields__}
-    said["provides"] = model.provides or None
-    spans = {k: text(v) for k, v in said.items() if isinstance(v, Instant)}
-    return msgspec.convert({**said, **spans}, Assumptions)
+    given = {name: getattr(model, name) for name in Assumptions.__struct_fields__}
+    given["provides"] = model.provides or None
+    spans = {k: text(v) for k, v in given.items() if isinstance(v, Instant)}
+    return msgspec.convert({**given, **spans}, Assumptions)
 
 
-def _exact(name: str, said: Any) -> Any:
+def _exact(name: str, given: Any) -> Any:
     """Convert a value from the file to the type that Model uses."""
     if name in ("links", "gives_up", "provides"):
-        return tuple(said)
+        return tuple(given)
     if name not in ("delay", "drift"):
-        return said
+        return given
     try:
-        return fraction(str(said))
+        return fraction(str(given))
     except BadInput as error:
         raise BadInput(f"model.{name}: {error}") from None
 

@@ -29,8 +29,8 @@ def files() -> dict[str, Path]:
     challenges.
     """
     ours = (path for path in ROOT.glob("*/*.toml") if _is_family(path.parent))
-    told = (path for path in ours if path.parent.name != CHALLENGES)
-    return dict(sorted((_named_by(told) | shared()).items()))
+    lessons = (path for path in ours if path.parent.name != CHALLENGES)
+    return dict(sorted((_named_by(lessons) | shared()).items()))
 
 
 def challenges() -> dict[str, Path]:

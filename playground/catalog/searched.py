@@ -22,5 +22,5 @@ class Covered(Record):
 @cache
 def searched() -> Mapping[str, Covered]:
     """Return the recorded search of each protocol, by name."""
-    told = tomllib.loads(FILE.read_text(encoding="utf-8")) if FILE.is_file() else {}
-    return {name: Covered(**row) for name, row in told.items()}
+    table = tomllib.loads(FILE.read_text(encoding="utf-8")) if FILE.is_file() else {}
+    return {name: Covered(**row) for name, row in table.items()}

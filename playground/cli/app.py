@@ -173,9 +173,11 @@ def _used(arguments: list[str]) -> Container[str]:
 def _usage(bad: typer.TyperException) -> str:
     """Turn a Typer usage error into one sentence that points to --help."""
     ctx = getattr(bad, "ctx", None)
-    said = bad.format_message().rstrip(".")
+    message = bad.format_message().rstrip(".")
     for name, words in (("float", "a number"), ("integer", "an integer"), ("int", "an integer")):
-        said = re.sub(f"a valid {name}( range)?", words, said)
-    said = re.sub(r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", said)
-    said = said[:1].lower() + said[1:]
-    return f"{said}; try {ctx.command_path.strip()} --help" if ctx else said
+        message = re.sub(f"a valid {name}( range)?", words, message)
+    message = re.sub(
+        r"Got unexpected extra argument\(s\) \((.*)\)", r"unexpected argument \1", message
+    )
+    message = message[:1].lower() + message[1:]
+    return f"{message}; try {ctx.command_path.strip()} --help" if ctx else message

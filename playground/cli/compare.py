@@ -55,7 +55,7 @@ def command(lane: Lanes = None, script: Script = "", as_json: JSON = False) -> i
         script, *lane = _with_script(lane)
     side_by_side = SideBySide(find(script), lane)
     if not as_json:
-        return tell(side_by_side)
+        return print_comparison(side_by_side)
     found = result(script, side_by_side)
     emit(found)
     return int(found["verdict"] == "fail")
@@ -71,7 +71,7 @@ def _with_script(words: list[str]) -> list[str]:
     return words
 
 
-def tell(side_by_side: SideBySide) -> int:
+def print_comparison(side_by_side: SideBySide) -> int:
     """Print a comparison as plain text and return the exit status."""
     from playground.cli.narrate import expectation
 
@@ -83,14 +83,14 @@ def tell(side_by_side: SideBySide) -> int:
     failed, rows = False, []
     for row in side_by_side.play():
         rows.append(row)
-        _tell_row(row, comparison.step)
+        _print_row(row, comparison.step)
         if asked := comparison.step[row.number - 1].ask:
             question(asked)
         for name, compared in row.expectations:
             failed |= not compared.ok
             if not compared.ok:
                 say(f"{name}: {expectation(compared)}", "bad", indent=2, hang=2)
-    _tell_phases(rows)
+    _print_phases(rows)
     end = side_by_side.end()
     if end:
         say()
@@ -103,11 +103,11 @@ def tell(side_by_side: SideBySide) -> int:
     return int(failed)
 
 
-def _tell_row(row: ComparisonRow, steps: list[ComparisonStep]) -> None:
+def _print_row(row: ComparisonRow, steps: list[ComparisonStep]) -> None:
     say()
-    told = [*map(plain, paragraphs(row.say))] or [f"{'; '.join(steps[row.number - 1].do)}."]
-    say(f"Step {row.number} of {len(steps)}. {told[0]}", "bold")
-    for paragraph in told[1:]:
+    narration = [*map(plain, paragraphs(row.say))] or [f"{'; '.join(steps[row.number - 1].do)}."]
+    say(f"Step {row.number} of {len(steps)}. {narration[0]}", "bold")
+    for paragraph in narration[1:]:
         say(paragraph, "bold")
     views = row.views if row.differs else {"All protocols": next(iter(row.views.values()))}
     for name, view in views.items():
@@ -134,7 +134,7 @@ def _served(partition_status: PartitionStatus, named: bool) -> Iterator[str]:
         yield f"{who}: {status.verdict}{whom}"
 
 
-def _tell_phases(rows: list[ComparisonRow]) -> None:
+def _print_phases(rows: list[ComparisonRow]) -> None:
     """Print availability and consistency before, during and after each partition, and whether the
     last reads agree.
     """

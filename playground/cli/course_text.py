@@ -34,10 +34,10 @@ def _play(script: str) -> int:
     from playground.cli import compare, play
 
     if not comparisons.exists(script):
-        return play.tell(play.opened(script))
+        return play.print_playback(play.opened(script))
     from playground.side_by_side.compare import SideBySide
 
-    return compare.tell(SideBySide(comparisons.find(script)))
+    return compare.print_comparison(SideBySide(comparisons.find(script)))
 
 
 def _paragraphs(text: str) -> None:

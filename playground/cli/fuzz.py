@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from playground.cli import node
-from playground.cli import search_options as options
+from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
 from playground.cli.open_tui import Sets
@@ -50,21 +50,21 @@ Jobs = Annotated[
 
 
 def command(
-    target: options.Target,
+    target: flags.Target,
     workload: node.Workload = "",
     nodes: node.NodeCount = None,
     set_: Sets = None,
     ask: Asks = None,
-    until: options.Until = 0,
-    property_: options.Properties = None,
-    time: options.Seconds = 20.0,
+    until: flags.Until = 0,
+    property_: flags.Properties = None,
+    time: flags.Seconds = 20.0,
     steps: Steps = None,
     seed: Seed = 0,
     jobs: Jobs = None,
-    cluster: options.Cluster = "",
-    save: options.Save = None,
+    cluster: flags.Cluster = "",
+    save: flags.Save = None,
     as_json: JSON = False,
-    force: options.Force = False,
+    force: flags.Force = False,
 ) -> int:
     """Look for safety and liveness bugs in random runs with every fault that the model allows.
 

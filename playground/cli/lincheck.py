@@ -123,7 +123,7 @@ def command(
     from time import perf_counter
 
     from playground.cli.lincheck_json import report
-    from playground.cli.lincheck_text import tell
+    from playground.cli.lincheck_text import print_result
     from playground.histories.errors import BadHistory
     from playground.histories.guarantees import check_guarantee as judge
     from playground.recordings.hints import hints
@@ -137,11 +137,11 @@ def command(
     recording = load(file, model, init, porcupine, strict)
     began = perf_counter()
     try:
-        judged = judge(guarantee, recording.operations, recording.obj, time)
+        result = judge(guarantee, recording.operations, recording.obj, time)
     except BadHistory as bad:
         raise BadInput(f"{file}: {bad}") from None
     seconds = perf_counter() - began
-    notes = hints(recording, judged, max(time - seconds, 0.1))
-    show = (lambda *told: emit(report(*told))) if as_json else tell
-    show(str(file), recording, guarantee, judged, seconds, notes)
-    return STATUS[judged.holds]
+    notes = hints(recording, result, max(time - seconds, 0.1))
+    show = (lambda *arguments: emit(report(*arguments))) if as_json else print_result
+    show(str(file), recording, guarantee, result, seconds, notes)
+    return STATUS[result.holds]

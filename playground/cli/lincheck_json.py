@@ -15,14 +15,14 @@ def report(
     name: str,
     recording: Recording,
     guarantee: str,
-    judged: CheckResult,
+    result: CheckResult,
     seconds: float,
     hints: list[str],
 ) -> dict[str, Any]:
     linear = (
-        judged
-        if isinstance(judged, LinearizabilityResult)
-        else LinearizabilityResult(None, prefix=judged.operations)
+        result
+        if isinstance(result, LinearizabilityResult)
+        else LinearizabilityResult(None, prefix=result.operations)
     )
     verdict = {True: guarantee, False: f"not {guarantee}", None: "unknown"}
     return {
@@ -31,7 +31,7 @@ def report(
         "guessed": recording.guessed,
         "notation": recording.notation,
         "guarantee": guarantee,
-        "verdict": verdict[judged.holds],
+        "verdict": verdict[result.holds],
         "operations": len(recording.operations),
         "processes": len({op.process for op in recording.operations}),
         "skipped": list(recording.skipped),
@@ -39,7 +39,7 @@ def report(
         "ordered_by": recording.order,
         "seconds": round(seconds, 6),
         "configurations": linear.tried,
-        "clash": judged.clash or None,
+        "clash": result.clash or None,
         "possible": [native(state) for state in linear.possible],
         "shortest": None if linear.holds is not False else linear.shortest,
         "prefix": [operation(op, recording) for op in linear.prefix] or None,

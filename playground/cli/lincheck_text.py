@@ -14,31 +14,31 @@ DRAWN = 24
 """The maximum number of operations to draw. The JSON output has all of them."""
 
 
-def tell(
+def print_result(
     name: str,
     recording: Recording,
     guarantee: str,
-    judged: CheckResult,
+    result: CheckResult,
     seconds: float,
     hints: list[str],
 ) -> None:
     _about(name, recording)
     meaning = GUARANTEES[guarantee].meaning
-    if judged.holds is None:
-        late = judged.clash.startswith("no answer")
-        more = f"there was {judged.clash}; allow more with --time S" if late else judged.clash
+    if result.holds is None:
+        late = result.clash.startswith("no answer")
+        more = f"there was {result.clash}; allow more with --time S" if late else result.clash
         say(f"Unknown: {more}.", "warn")
-    elif judged.holds:
+    elif result.holds:
         say(f"{meaning[:1].upper()}{meaning[1:]} ({seconds:.2f} seconds).", "good")
     else:
         say(f"Not {meaning} ({seconds:.2f} seconds).", "bad")
-        say(f"{judged.clash[:1].upper()}{judged.clash[1:]}.")
-        if isinstance(judged, LinearizabilityResult):
-            _beginning(recording, judged)
+        say(f"{result.clash[:1].upper()}{result.clash[1:]}.")
+        if isinstance(result, LinearizabilityResult):
+            _beginning(recording, result)
     for hint in hints:
         say(hint, "warn")
-    if judged.holds is False:
-        _draw(recording, judged)
+    if result.holds is False:
+        _draw(recording, result)
 
 
 def _about(name: str, recording: Recording) -> None:
@@ -55,8 +55,8 @@ def _about(name: str, recording: Recording) -> None:
         say(f"The lines are not in time order, so :{recording.order} is used.")
 
 
-def _draw(recording: Recording, judged: CheckResult) -> None:
-    operations = judged.prefix if isinstance(judged, LinearizabilityResult) else judged.operations
+def _draw(recording: Recording, result: CheckResult) -> None:
+    operations = result.prefix if isinstance(result, LinearizabilityResult) else result.operations
     if not operations:
         return
     say()
@@ -68,15 +68,15 @@ def _draw(recording: Recording, judged: CheckResult) -> None:
         say(f"Not drawn: {_counted(hidden, 'earlier or concurrent operation')}.")
 
 
-def _beginning(recording: Recording, judged: LinearizabilityResult) -> None:
-    clash = judged.prefix[-1]
+def _beginning(recording: Recording, result: LinearizabilityResult) -> None:
+    clash = result.prefix[-1]
     line = recording.lines[clash.responded or 0]
     about = f" on {native(clash.key)}" if clash.key is not None else ""
-    number = len(judged.prefix)
+    number = len(result.prefix)
     first = "first operation" if number == 1 else f"first {number} operations"
     known = (
         "; without that response, one does."
-        if judged.shortest
+        if result.shortest
         else ". There was no time to look for a shorter prefix; allow more with --time S."
     )
     say(f"So no order explains the {first}{about}, up to line {line}{known}")

@@ -20,9 +20,9 @@ def command(as_json: JSON = False) -> None:
     for name in protocol_index.offered():
         protocols.setdefault(name, "from another package")
     if as_json:
-        told = {"protocols": protocols, "scenarios": lessons, "comparisons": compared}
-        told |= {"courses": lectures, "challenges": challenges}
-        emit({kind: _entries(titles) for kind, titles in told.items()})
+        catalog = {"protocols": protocols, "scenarios": lessons, "comparisons": compared}
+        catalog |= {"courses": lectures, "challenges": challenges}
+        emit({kind: _entries(titles) for kind, titles in catalog.items()})
         return
     width = max(map(len, (*protocols, *lessons, *compared, *lectures, *challenges)), default=0)
     kinds = (

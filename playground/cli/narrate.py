@@ -13,8 +13,8 @@ def expectation(e: Expectation) -> str:
     """Describe an expectation and, if it failed, the actual value."""
     if e.what == "refused" and e.ok:
         return f"As expected, {e.expected} is refused: {e.got.removeprefix('refused: ')}."
-    said = _expected(e)
-    return f"As expected, {said}." if e.ok else f"Expected: {said}; found: {e.got}."
+    text = _expected(e)
+    return f"As expected, {text}." if e.ok else f"Expected: {text}; found: {e.got}."
 
 
 def question(asked: Question, proof: int | None = None) -> None:

@@ -22,7 +22,7 @@ FEW = 3
 """The maximum number of protocols to suggest for an unknown name."""
 
 
-def is_meant(arguments: list[str]) -> bool:
+def opens_directly(arguments: list[str]) -> bool:
     """Check whether the arguments only open the menu or a name, which needs no option parsing."""
     if COMPLETING in os.environ or len(arguments) > 1 or not terminal():
         return False
@@ -106,9 +106,9 @@ def must_be_known(name: str) -> None:
         return
     known = [*scenarios.names(), *protocol_index.names(), *comparisons.titles()]
     known += [name.split("/")[-1] for name in known]
-    told = [] if nearest(name, known) else protocol_index.mentioning(name)
-    if told:
-        raise BadInput(f"unknown scenario or protocol {name!r}; try {' or '.join(told[:FEW])}")
+    related = [] if nearest(name, known) else protocol_index.mentioning(name)
+    if related:
+        raise BadInput(f"unknown scenario or protocol {name!r}; try {' or '.join(related[:FEW])}")
     raise BadInput(unlisted("scenario or protocol", name, dict.fromkeys(known)))
 
 
@@ -124,9 +124,9 @@ def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
 
         return compare.command([name])
     if scenarios.exists(name):
-        from playground.cli.play import opened, tell
+        from playground.cli.play import opened, print_playback
 
-        return tell(opened(name), until=until)
+        return print_playback(opened(name), until=until)
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump, parse
     from playground.cli.play_text import PlaybackPrinter

@@ -92,12 +92,12 @@ def table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
 def costs(cost: Mapping[str, Any]) -> str:
     """Describe the cost of a run in one sentence."""
     kinds = [f"{n} {kind}" for kind, n in cost["messages"].items()]
-    told = [
+    parts = [
         quantity(cost["total"], "message") + (f" ({listed(kinds)})" if kinds else ""),
         quantity(cost["delays"], "delay"),
         quantity(cost["stable_writes"], "disk write"),
     ]
-    return f"Cost: {listed(told)}."
+    return f"Cost: {listed(parts)}."
 
 
 def emit(value: Any) -> None:
@@ -114,7 +114,7 @@ def error(sentence: str, status: int) -> int:
     return status
 
 
-def wide_enough() -> None:
+def escape_unencodable() -> None:
     """Make stdout and stderr escape characters that their encoding can't represent."""
     for stream in (sys.stdout, sys.stderr):
         if reconfigure := getattr(stream, "reconfigure", None):

@@ -54,7 +54,7 @@ def command(
     for i, playback in enumerate([opened(name, seed) for name in scenario]):
         if i:
             say()
-        status |= tell(playback, speed, until)
+        status |= print_playback(playback, speed, until)
     return status
 
 
@@ -78,7 +78,7 @@ def result(name: str, until: int | None = None, seed: int | None = None) -> dict
     return report(name, playback, compared)
 
 
-def tell(playback: Playback, speed: float | None = None, until: int | None = None) -> int:
+def print_playback(playback: Playback, speed: float | None = None, until: int | None = None) -> int:
     """Print a scenario's playback as plain text and return the exit status. Raises BadInput."""
     from playground.cli.play_text import PlaybackPrinter
 

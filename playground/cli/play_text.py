@@ -45,8 +45,8 @@ class PlaybackPrinter:
             compared += playback.end() if over else playback.surprises()
             return self._close(compared)
         except KeyboardInterrupt:
-            told = f"Interrupted at step {playback.done} of {playback.total}."
-            raise KeyboardInterrupt(told) from None
+            message = f"Interrupted at step {playback.done} of {playback.total}."
+            raise KeyboardInterrupt(message) from None
 
     def _open(self) -> None:
         scenario = self._playback.scenario
@@ -56,8 +56,8 @@ class PlaybackPrinter:
     def _step(self, played: Played) -> None:
         say()
         first, *rest = _split(played.step.say) or [""]
-        said = f"Step {played.number} of {self._playback.total}. {first}"
-        say(said.rstrip(), "bold")
+        text = f"Step {played.number} of {self._playback.total}. {first}"
+        say(text.rstrip(), "bold")
         for paragraph in rest:
             say(paragraph, "bold")
         if (back := played.taken.start - 1) < self._last:
@@ -90,7 +90,7 @@ class PlaybackPrinter:
             print(f"  {shown(plain(row))}".rstrip())
         for warning in self._playback.warnings():
             say(f"Warning: {warning}.", "warn")
-        return _judge(compared)
+        return _print_outcome(compared)
 
     def _summary(self) -> Iterable[str]:
         session = self._playback.session
@@ -98,9 +98,9 @@ class PlaybackPrinter:
         words: dict[str, list[str]] = {}
         for name, word in session.verdicts().items():
             words.setdefault(word, []).append(titles[name])
-        for said, names in words.items():
-            if said != "violated":
-                yield f"{said.capitalize()}: {listed(names)}."
+        for text, names in words.items():
+            if text != "violated":
+                yield f"{text.capitalize()}: {listed(names)}."
         for row in property_rows(session, session.verdicts()):
             if row.word == "violated":
                 yield f"Violated: {titles[row.name]}, {explain_violation(row)}."
@@ -109,7 +109,7 @@ class PlaybackPrinter:
         yield costs(cost(session.state))
 
 
-def _judge(compared: Sequence[Expectation]) -> int:
+def _print_outcome(compared: Sequence[Expectation]) -> int:
     failed = [e for e in compared if not e.ok]
     if not compared:
         say("There were no expectations to check.")

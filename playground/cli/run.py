@@ -14,7 +14,7 @@ from pathlib import Path
 
 from playground import consent
 from playground.cli import confirm, opening
-from playground.cli.out import error, shown, wide_enough
+from playground.cli.out import error, escape_unencodable, shown
 from playground.text.errors import BadInput
 
 HERE = Path(__file__).resolve().parents[1]
@@ -22,10 +22,10 @@ HERE = Path(__file__).resolve().parents[1]
 
 def run(arguments: list[str]) -> int:
     """Execute a command line and return its exit status."""
-    wide_enough()
+    escape_unencodable()
     try:
         with confirm.policy_for(arguments):
-            status = _carry_out([word for word in arguments if word != consent.FLAG])
+            status = _dispatch([word for word in arguments if word != consent.FLAG])
         if sys.stdout:  # None if the process started with stdout closed
             sys.stdout.flush()
     except BadInput as bad:
@@ -45,9 +45,9 @@ def run(arguments: list[str]) -> int:
     return status
 
 
-def _carry_out(arguments: list[str]) -> int:
+def _dispatch(arguments: list[str]) -> int:
     """Dispatch a command line. Opening a plain name skips the slow import of Typer."""
-    if opening.is_meant(arguments):
+    if opening.opens_directly(arguments):
         return opening.open_screen(arguments[0] if arguments else None)
     from playground.cli import app
 
@@ -64,6 +64,6 @@ def _bug(bug: Exception) -> int:
     frames = [f for f in traceback.extract_tb(bug.__traceback__) if Path(f.filename).is_file()]
     last = frames[-1]
     ours = Path(last.filename).resolve().is_relative_to(HERE)
-    said = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {shown(str(bug))}"
+    message = f"{last.filename}:{last.lineno}: {type(bug).__name__}: {shown(str(bug))}"
     hint = " (a bug; PLAYGROUND_TRACEBACK=1 shows the traceback)"
-    return error(said + hint, 3 if ours else 2)
+    return error(message + hint, 3 if ours else 2)

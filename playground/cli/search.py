@@ -9,7 +9,7 @@ from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from playground.cli import search_options as options
+from playground.cli import search_options as flags
 from playground.cli import search_shared as shared
 from playground.cli.listing import JSON
 from playground.cli.open_tui import Sets
@@ -37,35 +37,35 @@ LINES = 12
 
 
 def command(
-    target: options.Target,
+    target: flags.Target,
     set_: Sets = None,
     ask: Asks = None,
-    until: options.Until = 0,
-    property_: options.Properties = None,
-    depth: options.Depth = None,
-    states: options.States = None,
-    time: options.Seconds = 20.0,
-    memory: options.Memory = 1_000,
-    drops: options.Drops = 0,
-    duplicates: options.Copies = "0",
-    crashes: options.Crashes = "0",
-    recoveries: options.Recoveries = None,
-    timers: options.Timers = "1",
-    forgeries: options.Forgeries = "0",
-    corrupt: options.Corrupt = "0",
-    auth: options.Auth = "",
-    horizon: options.Horizon = "",
-    grain: options.Grain = "",
-    drifts: options.Drifts = 0,
-    exact: options.Exact = False,
-    symmetry: options.Symmetry = "",
-    fast: options.Fast = False,
-    walks: options.Walks = 0,
-    seed: options.Seed = 0,
-    cluster: options.Cluster = "",
-    save: options.Save = None,
+    until: flags.Until = 0,
+    property_: flags.Properties = None,
+    depth: flags.Depth = None,
+    states: flags.States = None,
+    time: flags.Seconds = 20.0,
+    memory: flags.Memory = 1_000,
+    drops: flags.Drops = 0,
+    duplicates: flags.Copies = "0",
+    crashes: flags.Crashes = "0",
+    recoveries: flags.Recoveries = None,
+    timers: flags.Timers = "1",
+    forgeries: flags.Forgeries = "0",
+    corrupt: flags.Corrupt = "0",
+    auth: flags.Auth = "",
+    horizon: flags.Horizon = "",
+    grain: flags.Grain = "",
+    drifts: flags.Drifts = 0,
+    exact: flags.Exact = False,
+    symmetry: flags.Symmetry = "",
+    fast: flags.Fast = False,
+    walks: flags.Walks = 0,
+    seed: flags.Seed = 0,
+    cluster: flags.Cluster = "",
+    save: flags.Save = None,
     as_json: JSON = False,
-    force: options.Force = False,
+    force: flags.Force = False,
 ) -> int:
     """Explore every run within the bounds, and show the shortest one that violates a property.
 
@@ -74,13 +74,13 @@ def command(
     """
     from playground.search.result import Bounds
     from playground.session_search.failing_run import FailingRun
-    from playground.session_search.find import hunt
-    from playground.session_search.save_run import keep
+    from playground.session_search.find import find_violation
+    from playground.session_search.save_run import save_counterexample
     from playground.session_search.search_options import SearchOptions
 
     shared.check_options(time, save, force)
     session, asked = shared.starting_point(target, set_ or [], ask or [], until, auth)
-    quarry = SearchOptions(
+    options = SearchOptions(
         properties=tuple(property_ or ()),
         asks=asked,
         drops=drops,
@@ -108,19 +108,19 @@ def command(
             shared.progress_line(_line) as progress,
             redirect_stdout(sys.stderr),
         ):  # keep a protocol's print() calls out of the report
-            found = hunt(session, quarry, progress)
-    except FailingRun as trouble:
-        return shared.print_exception(trouble, save)
+            found = find_violation(session, options, progress)
+    except FailingRun as failing:
+        return shared.print_exception(failing, save)
     if save is not None and found.result.violation:
         with redirect_stdout(sys.stderr):
-            keep(found, save)
+            save_counterexample(found, save)
     if as_json:
         with redirect_stdout(sys.stderr):
             report = found.report()
         emit(report)
     else:
         sets = [word for setting in set_ or () for word in ("--set", setting)]
-        _tell(found, quarry, save, shlex.join(["playground", "fuzz", target, *sets]))
+        _print_result(found, options, save, shlex.join(["playground", "fuzz", target, *sets]))
     if found.result.stopped == "interrupt":
         return 130
     return int(found.result.violation is not None)
@@ -164,10 +164,12 @@ def _line(p: Progress) -> str:
     return f"{p.states:,} states, {p.rate:,.0f} a second, depth {p.depth}, {p.frontier:,} queued"
 
 
-def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: str) -> None:
+def _print_result(
+    found: SearchOutcome, options: SearchOptions, save: Path | None, fuzz: str
+) -> None:
     result = found.result
-    say(f"{found.session.protocol.name}, {_scope(found, quarry)}.", "bold")
-    seen = "steps" if quarry.walks else "states"
+    say(f"{found.session.protocol.name}, {_scope(found, options)}.", "bold")
+    seen = "steps" if options.walks else "states"
     workers = f", {result.workers} worker{'s'[: result.workers != 1]}" if result.workers else ""
     say(
         f"{result.states:,} {seen}, {result.transitions:,} transitions, depth {result.depth}, "
@@ -187,7 +189,7 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: 
             f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}.", hang=2
         )
     if result.violation is not None:
-        _tell_violation(found, save)
+        _print_violation(found, save)
         return
     if not found.session.properties:
         say("The protocol has no properties to check.", "warn")
@@ -199,18 +201,18 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: 
         if result.shifted:
             say(f"{result.shifted:,} states were merged with others up to a shift of ballots.")
         if result.cycle:
-            said = f"A run can repeat {result.cycle} steps forever without reaching the goal"
-            say(f"{said}, but the goal always remains reachable.", "warn")
-    elif quarry.walks:
+            cycle = f"A run can repeat {result.cycle} steps forever without reaching the goal"
+            say(f"{cycle}, but the goal always remains reachable.", "warn")
+    elif options.walks:
         why = (
             ""
             if result.stopped == "walks"
-            else f" Not all walks were run: {_bound(found, quarry)}."
+            else f" Not all walks were run: {_bound(found, options)}."
         )
         say(f"No violation found.{why} Random walks do not cover every run.", "warn")
     else:
         say(
-            f"Incomplete: {_bound(found, quarry)}, with {result.frontier:,} states unexplored.",
+            f"Incomplete: {_bound(found, options)}, with {result.frontier:,} states unexplored.",
             "warn",
         )
         say("No violation in the explored states.")
@@ -220,48 +222,48 @@ def _tell(found: SearchOutcome, quarry: SearchOptions, save: Path | None, fuzz: 
         for caveat in result.caveats():
             say(caveat, "warn", hang=2)
         say(f"For longer runs with every fault of the model: {fuzz}", hang=2)
-    _tell_untried(found)
+    _print_coverage(found)
 
 
-def _bound(found: SearchOutcome, quarry: SearchOptions) -> str:
-    bounds = quarry.bounds
+def _bound(found: SearchOutcome, options: SearchOptions) -> str:
+    bounds = options.bounds
     if found.result.stopped == "interrupt":
         return "it was interrupted"
-    options = {
+    spelled = {
         "states": f"--states {bounds.states}",
         "depth": f"--depth {bounds.depth}",
         "seconds": f"--time {bounds.seconds:g}",
         "memory": f"--memory {(bounds.memory or 0) // 1_000_000}",
     }
-    return f"{options[found.result.stopped or 'states']} stopped it"
+    return f"{spelled[found.result.stopped or 'states']} stopped it"
 
 
-def _scope(found: SearchOutcome, quarry: SearchOptions) -> str:
+def _scope(found: SearchOutcome, options: SearchOptions) -> str:
     """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
     from playground.core.crash_bounds import budgets as crash_budgets
     from playground.core.crash_bounds import total
 
-    kinds = {found.session.protocol.property(p).kind for p in quarry.properties}
+    kinds = {found.session.protocol.property(p).kind for p in options.properties}
     timing = found.session.world.rules.model.timing
-    corrupt = quarry.corrupt
+    corrupt = options.corrupt
     traitors = 0 if isinstance(corrupt, tuple) else total(corrupt)
     budgets = {
-        "timer": 0 if timing != "async" else None if kinds == {"eventually"} else quarry.timers,
-        "loss": quarry.drops,
-        "duplicate": quarry.duplicates,
+        "timer": 0 if timing != "async" else None if kinds == {"eventually"} else options.timers,
+        "loss": options.drops,
+        "duplicate": options.duplicates,
         "traitor": traitors,
-        "forgery": quarry.forgeries,
-        "drift": quarry.drifts,
+        "forgery": options.forgeries,
+        "drift": options.drifts,
     }
     some = [_budget(name, n) for name, n in budgets.items() if n != 0]
     some += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
-    for name, most in crash_budgets(quarry.crashes).items():
+    for name, most in crash_budgets(options.crashes).items():
         some += [_budget("crash", most) + name.removeprefix("crashes")] if most else []
     if timing == "timed":
         some.append(
-            "unbounded time" if quarry.horizon is None else f"at most {quarry.horizon} time units"
+            "unbounded time" if options.horizon is None else f"at most {options.horizon} time units"
         )
-    what = f"{quarry.walks:,} random walks" if quarry.walks else "all runs"
+    what = f"{options.walks:,} random walks" if options.walks else "all runs"
     return f"{what} with {listed(some)}" if some else what
 
 
@@ -272,7 +274,7 @@ def _budget(name: str, number: int | None) -> str:
     return f"at most {number} {name if number == 1 else many.get(name, name + 's')}"
 
 
-def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
+def _print_violation(found: SearchOutcome, save: Path | None) -> None:
     broken = found.result.violation
     assert broken is not None
     p = broken.property
@@ -293,7 +295,7 @@ def _tell_violation(found: SearchOutcome, save: Path | None) -> None:
     shared.print_saved(save)
 
 
-def _tell_untried(found: SearchOutcome) -> None:
+def _print_coverage(found: SearchOutcome) -> None:
     """Print the coverage gaps of the search: what it did not reach, check, forge or execute."""
     result = found.result
     if result.never_reached:

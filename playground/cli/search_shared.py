@@ -112,16 +112,16 @@ def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
             say(sentences[n - 1], "dim", indent=6)
 
 
-def print_exception(trouble: FailingRun, save: Path | None) -> int:
+def print_exception(failing: FailingRun, save: Path | None) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
-    from playground.session_search.save_run import keep_trouble
+    from playground.session_search.save_run import save_failing_run
 
-    status = error(str(trouble), 2)
+    status = error(str(failing), 2)
     with redirect_stdout(sys.stderr):
         say("The run that leads to the exception:")
-        print_run(trouble.trace, trouble.sentences)
+        print_run(failing.trace, failing.sentences)
         if save is not None:
-            keep_trouble(trouble, save)
+            save_failing_run(failing, save)
             say(f"Saved as {save}, without the last step; playground {save} opens it.")
     return status
 

@@ -99,7 +99,7 @@ def command(
     violated although its assumptions hold, with 2 on bad input, and with 0 otherwise.
     """
     from playground.catalog.catalog import load
-    from playground.cli.simulate_text import tell
+    from playground.cli.simulate_text import print_summaries
     from playground.session.schedule import Odds
     from playground.simulation.simulate import Plan, simulate
     from playground.simulation.vary import variations
@@ -111,11 +111,11 @@ def command(
     odds = Odds(loss, duplicate, by_role("--crash", crash))
     plan = Plan(load(protocol), settings(set_ or []), tuple(ask or ()), policy, odds)
     plans = variations(plan, vary)
-    with _progress(runs * len(plans)) as heard:
-        summaries = {name: simulate(each, runs, seed, heard) for name, each in plans.items()}
+    with _progress(runs * len(plans)) as on_outcome:
+        summaries = {name: simulate(each, runs, seed, on_outcome) for name, each in plans.items()}
     drawn = histogram or ()
     if not as_json:
-        tell(plan, summaries, drawn)
+        print_summaries(plan, summaries, drawn)
     elif vary:
         emit({"vary": vary, "setups": {n: s.report(drawn) for n, s in summaries.items()}})
     else:

@@ -18,18 +18,20 @@ WIDTH = 40
 """The total width of a histogram's bars, shared between its series."""
 
 
-def tell(plan: Plan, summaries: Mapping[str, Summary], drawn: Iterable[str] = ()) -> None:
+def print_summaries(
+    plan: Plan, summaries: Mapping[str, Summary], drawn: Iterable[str] = ()
+) -> None:
     """Print one summary, or several side by side, and histograms of the `drawn` measures."""
     if "" in summaries:
-        _tell(plan, summaries[""])
+        _print_summary(plan, summaries[""])
     else:
-        _tell_side_by_side(plan, summaries)
+        _print_side_by_side(plan, summaries)
     for name in drawn:
         say()
         _draw(name, {setup: summary.numbers(name) for setup, summary in summaries.items()})
 
 
-def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
+def _print_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
     first = next(iter(summaries.values()))
     say(f"{plan.protocol.name}, {_what(plan, first)}, for each set-up.", "bold")
     say()
@@ -49,7 +51,7 @@ def _tell_side_by_side(plan: Plan, summaries: Mapping[str, Summary]) -> None:
         for name in dict.fromkeys(v.property for v in summary.violations):
             say()
             say(f"With {setup}:", "bold")
-            _tell_how_often(summary, [v for v in summary.violations if v.property == name])
+            _print_frequency(summary, [v for v in summary.violations if v.property == name])
 
 
 def _title(summary: Summary, name: str) -> str:
@@ -93,22 +95,22 @@ def _draw(name: str, series: Mapping[str, Sequence[Number]]) -> None:
     table([name, *(setup or "count" for setup in series)], rows)
 
 
-def _tell(plan: Plan, summary: Summary) -> None:
+def _print_summary(plan: Plan, summary: Summary) -> None:
     say(f"{plan.protocol.name}, {_what(plan, summary)}.", "bold")
     say()
-    _tell_verdicts(summary)
+    _print_verdicts(summary)
     say()
-    _tell_cost(summary)
-    _tell_measures(summary)
+    _print_cost(summary)
+    _print_measures(summary)
     for name in dict.fromkeys(v.property for v in summary.violations):
         say()
-        _tell_violations(summary, [v for v in summary.violations if v.property == name])
+        _print_violations(summary, [v for v in summary.violations if v.property == name])
     if summary.violations and not summary.bug:
         say()
         say("No property was violated while its assumptions held.", "good")
 
 
-def _tell_verdicts(summary: Summary) -> None:
+def _print_verdicts(summary: Summary) -> None:
     verdicts = {_title(summary, name): counts for name, counts in summary.verdicts().items()}
     if not verdicts:
         say("The protocol has no properties to check.", "warn")
@@ -133,7 +135,7 @@ def _what(plan: Plan, summary: Summary) -> str:
     return ", ".join([f"{counted} {seeds}", f"{plan.policy} schedule", *faults])
 
 
-def _tell_measures(summary: Summary) -> None:
+def _print_measures(summary: Summary) -> None:
     measures = {name: summary.numbers(name) for name in summary.outcomes[0].measures}
     if not measures:
         return
@@ -149,7 +151,7 @@ def _tell_measures(summary: Summary) -> None:
         table(["measure", *NUMBERS], rows)
 
 
-def _tell_cost(summary: Summary) -> None:
+def _print_cost(summary: Summary) -> None:
     cost = summary.cost()
     if len(summary.outcomes) == 1:
         say(costs(cost))
@@ -161,15 +163,15 @@ def _tell_cost(summary: Summary) -> None:
     table(["cost", *NUMBERS], rows)
 
 
-def _tell_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
-    first = _tell_how_often(summary, violations)
+def _print_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
+    first = _print_frequency(summary, violations)
     say(_reason(first), indent=2, hang=2)
     say("Counterexample:", indent=2)
     for line in first.trace:
         say(line, indent=4, hang=2)
 
 
-def _tell_how_often(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
+def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
     """Print how often a property was violated. Return the first bug, or else the first case."""
     first = min(violations, key=lambda v: not v.blame.bug)
     runs, title = len(summary.outcomes), _title(summary, first.property)

@@ -119,7 +119,7 @@ def page(protocol: ProtocolFile) -> ProtocolPage:
     """Build a protocol's page. Raises BadInput if the protocol can't be set up."""
     session = Session(protocol)
     module = protocol.module
-    roles = [r for r in protocol.roles if _is_told_here(r, module.__name__)]
+    roles = [r for r in protocol.roles if _belongs_on_page(r, module.__name__)]
     senders = {role: _sends(role) for role in roles}
     return ProtocolPage(
         name=protocol.name,
@@ -160,7 +160,7 @@ def _searched(name: str) -> dict[str, Any] | None:
     return {"search": f"playground search {name} {covered.options}", "states": covered.states}
 
 
-def _is_told_here(role: type[Role], module: str) -> bool:
+def _belongs_on_page(role: type[Role], module: str) -> bool:
     """Check whether a role belongs on this page: it is defined in the protocol's file, or in a
     shared module (named with a leading underscore) that has no page of its own.
     """
@@ -199,13 +199,13 @@ def _kind(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPa
     )
 
 
-def _handles_itself(role: type[Role], event: type[Event], told: Collection[type[Role]]) -> bool:
+def _handles_itself(role: type[Role], event: type[Event], shown: Collection[type[Role]]) -> bool:
     """Check whether a role handles an event, unless it inherits the handler from a role on the
     page.
     """
     name = role.handlers.get(event)
     return name is not None and not any(
-        name in vars(base) and base in told for base in role.__mro__[1:]
+        name in vars(base) and base in shown for base in role.__mro__[1:]
     )
 
 

@@ -92,7 +92,7 @@ def _run(session: Session) -> Iterator[tuple[str, State]]:
     state = history.at(0)
     yield "", state
     for n, after in history.skim(1, session.state.step):
-        yield spell(state, history.deed(n)), after.state
+        yield spell(state, history.action(n)), after.state
         state = after.state
 
 

@@ -19,7 +19,7 @@ from playground.session.transitions import is_choice
 from playground.session_search.search_request import VERBS
 from playground.text.errors import BadInput
 from playground.text.grammar import WORDS
-from playground.text.notation import ANYBODY, link_text, name_text
+from playground.text.notation import ANY_NODE, link_text, name_text
 from playground.values import naturally
 from playground.views.view import event_text
 
@@ -103,7 +103,9 @@ def _by_kind(session: Session) -> Iterator[str]:
 def _together(kind: str, links: Sequence[Link]) -> list[str]:
     """Return the wildcard patterns that match several of these messages, narrowest first."""
     wider = [
-        link for src, dst in links for link in ((src, ANYBODY), (ANYBODY, dst), (ANYBODY, ANYBODY))
+        link
+        for src, dst in links
+        for link in ((src, ANY_NODE), (ANY_NODE, dst), (ANY_NODE, ANY_NODE))
     ]
     alike = Counter(f"{kind} {link_text(*link)}" for link in wider)
     several = [line for line, count in alike.items() if count > 1]

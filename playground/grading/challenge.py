@@ -18,7 +18,7 @@ from typing import NamedTuple
 from playground.catalog.scenario import Challenge, ScenarioFile
 from playground.core.enabled import next_inputs
 from playground.core.step import Step, perform
-from playground.grading.strategy_lies import count_lies
+from playground.grading.strategy_forgeries import count_forgeries
 from playground.scripts.conditions import read as read_condition
 from playground.scripts.playback import Playback
 from playground.scripts.save import script
@@ -152,8 +152,8 @@ class Task:
         done = script(session)[first:reached]
         moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
         asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
-        lies = count_lies(session.history, first, first + len(done))
-        wrong = next(self._overspent(done, lies), "") or next(self._outside(session, reached), "")
+        forged = count_forgeries(session.history, first, first + len(done))
+        wrong = next(self._overspent(done, forged), "") or next(self._outside(session, reached), "")
         if not all(_is_due(session, step) for step in asked):
             wrong = "additional inputs are not allowed"
         if self._took_too_long(session, reached):
@@ -208,19 +208,19 @@ class Task:
             return False
         return bool(end.now - begun.now > horizon)
 
-    def _overspent(self, lines: Sequence[str], lies: int) -> Iterator[str]:
+    def _overspent(self, lines: Sequence[str], forged: int) -> Iterator[str]:
         """Yield a reason for each fault that is not allowed or exceeds its limit."""
         faults = [line for line in lines if line.split()[0] not in FREE]
         budgets = [_budget(line) for line in faults]
-        used = Counter(budgets) + Counter(forgeries=lies)
+        used = Counter(budgets) + Counter(forgeries=forged)
         for line, budget in zip(faults, budgets, strict=True):
             limit = self.limits.get(budget, 0)
             if limit == 0:
                 yield f"not allowed: {line}"
             elif limit is not None and used[budget] > limit:
                 yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
-        if lies > (limit := self.limits["forgeries"] or 0):
-            yield f"its strategies forge {lies} of their messages, and the limit is {limit}"
+        if forged > (limit := self.limits["forgeries"] or 0):
+            yield f"its strategies forge {forged} of their messages, and the limit is {limit}"
 
     def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
         """Yield a reason for each step that the search for the par would never take, such as ending
@@ -265,10 +265,12 @@ def _crashes_after_all(session: Session, first: int, last: int) -> int:
     """
     history, count = session.history, 0
     for step, result in history.walk(first + 1, last):
-        again = isinstance(history.deed(step), CrashInStep)
+        again = isinstance(history.action(step), CrashInStep)
         before = history.at(step - 2 if again else step - 1).world
-        burnt = again or any(each.pid in before.crash_points for each in result.step.node_steps)
-        if burnt and result.action is not None:
+        interrupted = again or any(
+            each.pid in before.crash_points for each in result.step.node_steps
+        )
+        if interrupted and result.action is not None:
             whole = perform(replace(before, crash_points=Map()), result.action)
             count += _effects(whole) == _effects(result.step)
     return count
@@ -280,4 +282,4 @@ def _effects(step: Step) -> int:
 
 def _is_due(session: Session, step: int) -> bool:
     """Check whether a step submits the next input in a client's sequence from the challenge."""
-    return session.history.deed(step) in next_inputs(session.history.at(step - 1).world)
+    return session.history.action(step) in next_inputs(session.history.at(step - 1).world)

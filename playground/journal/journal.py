@@ -22,7 +22,7 @@ from playground.catalog.scenario import Assumptions, assumptions_of
 from playground.journal.last_session import DAMAGED, JOIN, SCRIPT, alive, folder, read
 from playground.journal.locks import try_lock
 from playground.scripts.playback import Playback
-from playground.session.long_run import Cancelled, LongTask, Parts, carry_out
+from playground.session.long_run import Cancelled, LongTask, Parts, execute_all
 from playground.session.session import Session
 from playground.text.errors import BadInput, Place
 from playground.text.grammar import parse
@@ -193,9 +193,9 @@ def resuming(path: Path) -> LongTask[Resumed]:
 def _again(
     path: Path, session: Session, playback: Playback | None, lines: Sequence[str]
 ) -> Parts[Resumed]:
-    told: list[str] = []
+    replayed: list[str] = []
     problem, done, at = None, 0, 0
-    session.listeners.append(told.append)
+    session.listeners.append(replayed.append)
     try:
         yield 0
         for at, line in enumerate(lines):  # noqa: B007 - `at` is used after the loop
@@ -203,12 +203,12 @@ def _again(
                 raise BadInput(f"{line!a} is damaged")
             if line.startswith(SCRIPT):
                 _mark(playback, line)
-                told.append(line)
+                replayed.append(line)
             elif joined := re.fullmatch(f"{JOIN}([0-9]{{1,9}})", line):
                 session.history.branch.join(int(joined[1]), session.state.step)
-                told.append(line)
+                replayed.append(line)
             else:
-                yield from carry_out(session, [parse(line)], _refuse, done)
+                yield from execute_all(session, [parse(line)], _refuse, done)
             done += _weight(line)
     except BadInput as error:
         problem = f"{len(lines) - at} of {len(lines)} lines can't be replayed: {error}"
@@ -217,8 +217,8 @@ def _again(
             f"stopped at step {session.state.step:,}; the rest stays in {path}, and if "
             "you quit without taking a step, you can resume all of it later"
         )
-    session.listeners.remove(told.append)
-    return Resumed(path, session, playback, told, problem)
+    session.listeners.remove(replayed.append)
+    return Resumed(path, session, playback, replayed, problem)
 
 
 def _refuse(_: int, error: BadInput) -> None:

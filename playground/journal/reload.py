@@ -22,7 +22,7 @@ from playground.journal.last_session import JOIN, SCRIPT
 from playground.scripts.expectations import Expectation
 from playground.scripts.playback import Playback
 from playground.session.branch import Branch
-from playground.session.long_run import PART, LongTask, Parts, carry_out, steps_of
+from playground.session.long_run import PART, LongTask, Parts, execute_all, steps_of
 from playground.session.session import Session
 from playground.session.state import InFlightMessage
 from playground.session.transcript import Entry, Position
@@ -84,7 +84,7 @@ def _scripted(session: Session, playback: Playback | None) -> list[tuple[int, li
         return [(len(lines), lines)]
     history, here = session.history, session.history.step
     history.go(history.branch.tip)
-    steps = [(taken.stop - 1, step.do) for taken, step in playback.told]
+    steps = [(taken.stop - 1, step.do) for taken, step in playback.executed]
     history.go(here)
     return steps
 
@@ -202,7 +202,7 @@ class Replay:
         def refuse(index: int, error: BadInput) -> None:
             raise BadInput(f"{commands[index]}: {error.brief}")
 
-        yield from carry_out(self.session, commands, refuse, done)
+        yield from execute_all(self.session, commands, refuse, done)
 
     def _script_step(self, playback: Playback, done: int) -> Parts[None]:
         if playback.done == playback.total:  # the edit removed steps

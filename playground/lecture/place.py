@@ -75,7 +75,7 @@ def file() -> Path:
     return data_folder() / "lecture.json"
 
 
-def tell(here: LecturePlace) -> None:
+def publish(here: LecturePlace) -> None:
     """Publish the position of this process's lecture, ignoring disk errors."""
     path, now = file(), time.time()
     before, began = _last() or (None, now)
@@ -96,7 +96,7 @@ def tell(here: LecturePlace) -> None:
 def pause() -> None:
     """Tell the audience of this process's lecture, if it has one, that there is nothing to see."""
     if _lock_file() in _locks and (last := _last()):
-        tell(last[0]._replace(paused=True))
+        publish(last[0]._replace(paused=True))
 
 
 def read() -> tuple[LecturePlace, float] | None:

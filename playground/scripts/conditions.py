@@ -14,10 +14,10 @@ from playground.protocol import Decision, Message, Pid, Property, System, Verdic
 from playground.protocol.observations import NodeStep, Observation
 from playground.protocol.roles import variables
 from playground.scripts.fields import (
+    check_node_names,
+    check_output_name,
     compared,
     node_and_field,
-    refuse_misspelt_output,
-    refuse_strangers,
 )
 from playground.session.session import Session
 from playground.session.state import State
@@ -114,8 +114,8 @@ def _field(session: Session, words: str, what: str, sign: str, value: str) -> Co
     pid, field = node_and_field(session, what) or (what.partition(".")[0], "")
     kind = type(session.world.nodes[session.resolver.node(pid)])
     comparison = compared(session, pid, field, value)
-    refuse_strangers(session, comparison)
-    refuse_misspelt_output(session, comparison)
+    check_node_names(session, comparison)
+    check_output_name(session, comparison)
     equal = sign != "!="
 
     def holds(state: State) -> bool:
@@ -168,13 +168,13 @@ def _node(session: Session, words: str, pid: Pid, word: str) -> Condition:
 
 def _decided(session: Session, words: str, pid: Pid) -> Condition:
     events = session.protocol.events.values()
-    told = tuple(outputs(event) for event in events if issubclass(event, Decision))
+    decisions = tuple(outputs(event) for event in events if issubclass(event, Decision))
     already = pid in session.state.decisions
 
     def true(system: System) -> Verdict:
-        return already or any(pid == who for each in told for who, _ in system.seen(each))
+        return already or any(pid == who for each in decisions for who, _ in system.seen(each))
 
-    return Condition(words, lambda state: pid in state.decisions, true, told)
+    return Condition(words, lambda state: pid in state.decisions, true, decisions)
 
 
 def _property(session: Session, words: str, name: str, word: str) -> Condition:

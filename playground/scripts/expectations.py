@@ -183,8 +183,8 @@ def _compared(session: Session, what: str, expected: Any) -> FieldCondition:
 def _field(session: Session, step: int, what: str, expected: Any) -> Expectation:
     comparison = _compared(session, what, expected)
     wanted, got = comparison.wanted, comparison.now(session.state)
-    said = str if comparison.name == "output" else text
-    return Expectation(step, what, said(wanted), said(got), comparison.holds(session.state))
+    show = str if comparison.name == "output" else text
+    return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
 
 
 def _in_flight(session: Session) -> Counter[str]:

@@ -14,7 +14,7 @@ from playground.protocol.roles import Role, layer_at, part_of, stack
 from playground.session.session import Session
 from playground.session.state import State
 from playground.text.errors import BadInput, nearest, unknown
-from playground.text.notation import NAME, Misfit, fields_of, plain_name, value
+from playground.text.notation import NAME, TypeMismatch, fields_of, plain_name, value
 from playground.values import text
 
 
@@ -39,8 +39,8 @@ class FieldCondition(NamedTuple):
             return self.of(state.world.nodes[self.pid])
         if self.name == "clock":
             return state.world.local_time(self.pid)
-        told = state.told.get(self.pid)
-        return text(told.output if told else None)
+        last = state.told.get(self.pid)
+        return text(last.output if last else None)
 
     def holds(self, state: State) -> bool:
         """Check whether the field has the expected value."""
@@ -73,8 +73,8 @@ def compared(session: Session, pid: Pid, field: str, line: str) -> FieldConditio
     if found is None and field == "output":
         return FieldCondition(pid, (), field, line, of_node=False, printed=_printed(session, line))
     if found is None and field == "clock" and session.world.time:
-        hour = _read(f"{pid}.clock", line, Instant, session)
-        return FieldCondition(pid, (), field, hour, Instant, of_node=False)
+        local_time = _read(f"{pid}.clock", line, Instant, session)
+        return FieldCondition(pid, (), field, local_time, Instant, of_node=False)
     if found is None:
         known = [dotted((*path, name)) for path, part in stack(node) for name in part.names()]
         raise BadInput(unknown(f"field of {pid}", field, [*known, "output"]))
@@ -96,11 +96,11 @@ def _printed(session: Session, line: str) -> str | None:
 def _read(what: str, line: str, kind: Any, session: Session) -> Any:
     try:
         return value(line, kind, session.protocol.classes)
-    except Misfit as misfit:
-        raise BadInput(f"{what}: {misfit.sentence}") from None
+    except TypeMismatch as mismatch:
+        raise BadInput(f"{what}: {mismatch.sentence}") from None
 
 
-def refuse_strangers(session: Session, comparison: FieldCondition) -> None:
+def check_node_names(session: Session, comparison: FieldCondition) -> None:
     """Raise BadInput if the value has a misspelt node name. Unrelated names may mean "no node"."""
     pids = session.world.rules.pids
     groups = {name.rstrip(digits) for name in pids}
@@ -109,7 +109,7 @@ def refuse_strangers(session: Session, comparison: FieldCondition) -> None:
             raise BadInput(unknown("node", pid, pids))
 
 
-def refuse_misspelt_output(session: Session, comparison: FieldCondition) -> None:
+def check_output_name(session: Session, comparison: FieldCondition) -> None:
     """Raise BadInput if the expected output's name looks misspelt."""
     if comparison.of_node or comparison.name != "output":
         return

@@ -23,7 +23,7 @@ from playground.scripts.expectations import (
 from playground.scripts.fields import node_and_field
 from playground.scripts.proof import proof
 from playground.session.branch import Branch
-from playground.session.long_run import Cancelled, LongTask, Parts, carry_out, steps_of
+from playground.session.long_run import Cancelled, LongTask, Parts, execute_all, steps_of
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput, Place
@@ -150,7 +150,7 @@ class Playback:
         return (0, *self._ends)[-1] < self.session.history.step
 
     @property
-    def told(self) -> list[tuple[range, ScenarioStep]]:
+    def executed(self) -> list[tuple[range, ScenarioStep]]:
         """The executed script steps, each with the session steps that it took."""
         done = zip(self._marks[: self.done], self.scenario.step, strict=False)
         return [(range(mark.first + 1, mark.step + 1), step) for mark, step in done]
@@ -180,7 +180,7 @@ class Playback:
             raise error.at(self.file.place("step", number, "do", i)) from error
 
         first = earliest = self.session.state.step + 1
-        for done in (parts := carry_out(self.session, commands, refused)):
+        for done in (parts := execute_all(self.session, commands, refused)):
             earliest = min(earliest, self.session.state.step + 1)
             try:
                 yield done
@@ -228,8 +228,8 @@ class Playback:
             for a, b in zip(one.step.node_steps, other.step.node_steps, strict=False):
                 if (a.after, list(a.effects)) != (b.after, list(b.effects)):
                     place = self.file.place("step", number, "do")
-                    said = nondeterminism_message(a.pid, a.before, a.event)
-                    warn_explicit(said, UserWarning, place.file, place.line or 1)
+                    message = nondeterminism_message(a.pid, a.before, a.event)
+                    warn_explicit(message, UserWarning, place.file, place.line or 1)
                     return
 
     def proof(self, number: int) -> int | None:
@@ -357,7 +357,7 @@ class Playback:
                 raise error.at(self.file.place("step", number, "ask", "proof")) from None
 
     @cached_property
-    def _liars(self) -> set[str]:
+    def _byzantine(self) -> set[str]:
         """The nodes to which the script gives a Byzantine strategy."""
         commands = (each for step in self._commands for each in step)
         return {e.pid for e in commands if isinstance(e, c.CorruptCommand) and e.strategy}
@@ -366,7 +366,7 @@ class Playback:
         """Validate expectations, except on Byzantine nodes, whose strategies may add fields."""
         for what, expected in flat(self.session, table):
             about = node_and_field(self.session, what)
-            if about is not None and about[0] in self._liars:
+            if about is not None and about[0] in self._byzantine:
                 continue
             try:
                 check(self.session, what, expected)

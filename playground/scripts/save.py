@@ -21,7 +21,7 @@ from playground.session.events import spell
 from playground.session.session import Session
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
-from playground.session.verdicts import at_once
+from playground.session.verdicts import run_to_end
 from playground.text.commands import Selector
 from playground.text.errors import BadInput
 from playground.text.writing import write_text
@@ -50,12 +50,15 @@ def file_of(name: str) -> Path:
 
 
 def as_scenario(
-    session: Session, title: str, lesson: str = "", told: Sequence[tuple[range, ScenarioStep]] = ()
+    session: Session,
+    title: str,
+    lesson: str = "",
+    executed: Sequence[tuple[range, ScenarioStep]] = (),
 ) -> Scenario:
     """Return the run so far as a scenario that expects its final state. Executed script steps,
     given with their session steps, keep their narration.
     """
-    return _scenario(session, script(session), title, lesson, told)
+    return _scenario(session, script(session), title, lesson, executed)
 
 
 def _scenario(
@@ -63,7 +66,7 @@ def _scenario(
     lines: Sequence[str],
     title: str,
     lesson: str,
-    told: Sequence[tuple[range, ScenarioStep]],
+    executed: Sequence[tuple[range, ScenarioStep]],
 ) -> Scenario:
     world = session.world
     verdicts = session.verdicts().items()
@@ -79,7 +82,7 @@ def _scenario(
         lesson=lesson,
         setup=session.setup,
         model=assumptions_of(world.rules.model),
-        step=_steps(lines, told, session.ends()),
+        step=_steps(lines, executed, session.ends()),
         end=end,
         program_hash=session.protocol.program_hash(),
     )
@@ -99,12 +102,12 @@ def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
 
 
 def _steps(
-    lines: Sequence[str], told: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
+    lines: Sequence[str], executed: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
 ) -> list[ScenarioStep]:
     """Interleave the executed script steps with the user's own commands, which end at `ends`."""
     steps: list[ScenarioStep] = []
     here = 0
-    for taken, step in _surviving(told, len(lines)):
+    for taken, step in _surviving(executed, len(lines)):
         first, last = taken.start - 1, taken.stop - 1
         steps += _own(lines, here, first, ends)
         steps.append(
@@ -115,11 +118,11 @@ def _steps(
 
 
 def _surviving(
-    told: Sequence[tuple[range, ScenarioStep]], end: int
+    executed: Sequence[tuple[range, ScenarioStep]], end: int
 ) -> list[tuple[range, ScenarioStep]]:
     """Leave out the script steps that go back in time, and those that they undid."""
     kept = []
-    for taken, step in reversed(told):
+    for taken, step in reversed(executed):
         if taken.start <= taken.stop <= end + 1:
             kept.append((taken, step))
             end = taken.start - 1
@@ -138,7 +141,7 @@ def _own(
 
 def script(session: Session) -> list[str]:
     """Return the lines of the notation that lead from the start to the current state."""
-    return at_once(_spelling(session))
+    return run_to_end(_spelling(session))
 
 
 def _spelling(session: Session) -> Generator[int, None, list[str]]:
@@ -146,7 +149,7 @@ def _spelling(session: Session) -> Generator[int, None, list[str]]:
     lines = []
     before = history.at(0)
     for step, result in history.walk(1, history.step):
-        lines.append(_line(session, before, history.deed(step)))
+        lines.append(_line(session, before, history.action(step)))
         before = result.state
         yield step
     return lines
@@ -157,7 +160,7 @@ def saving(
     path: Path,
     title: str,
     lesson: str = "",
-    told: Sequence[tuple[range, ScenarioStep]] = (),
+    executed: Sequence[tuple[range, ScenarioStep]] = (),
     solves: str = "",
 ) -> Generator[int, None, None]:
     """Save the session atomically, yielding the number of steps converted so far.
@@ -167,7 +170,7 @@ def saving(
     lines = yield from _spelling(session)
     for _ in session.judging():
         yield len(lines)
-    scenario = _scenario(session, lines, title, lesson, told)
+    scenario = _scenario(session, lines, title, lesson, executed)
     write(msgspec.structs.replace(scenario, solves=solves), path)
 
 
@@ -193,15 +196,15 @@ def seen_from(path: Path, protocol: str) -> str:
     return protocol
 
 
-def _line(session: Session, before: State, deed: SessionAction) -> str:
+def _line(session: Session, before: State, action: SessionAction) -> str:
     """Format an action, naming its message by kind and link if unambiguous, or else by id."""
-    if not isinstance(deed, MessageAction) or len(before.flights) > CROWDED:
-        return spell(before, deed)
-    flight = before.flights[deed.key]
+    if not isinstance(action, MessageAction) or len(before.flights) > CROWDED:
+        return spell(before, action)
+    flight = before.flights[action.key]
     src, dst, message = flight.envelope.src, flight.envelope.dst, flight.envelope.message
     selector = Selector(kind=type(message).__name__, src=src, dsts=(dst,))
     try:
         meant = session.resolver.flights(before, selector)
     except BadInput:
-        return spell(before, deed)
-    return f"{deed.verb} {selector}" if meant[0].key == deed.key else spell(before, deed)
+        return spell(before, action)
+    return f"{action.verb} {selector}" if meant[0].key == action.key else spell(before, action)

@@ -13,11 +13,11 @@ from playground.scripts.conditions import read
 from playground.session.schedule import FairSchedule, Schedule
 from playground.session.session import Session
 from playground.session.transitions import advance
-from playground.session.verdicts import FairRun, at_once
+from playground.session.verdicts import FairRun, run_to_end
 from playground.text import commands as c
 from playground.text.errors import BadInput
 
-PATIENCE = 5_000
+MAX_STEPS = 5_000
 """The maximum number of steps to look ahead."""
 
 
@@ -25,7 +25,7 @@ def until(session: Session, wanted: str) -> c.RunCommand:
     """Return the fair run after which the condition first holds. Raises BadInput if the condition
     is invalid or never holds.
     """
-    return at_once(looking(session, wanted))
+    return run_to_end(looking(session, wanted))
 
 
 def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
@@ -34,21 +34,21 @@ def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]
     if condition.holds(session.state):
         raise BadInput(f"this is already true: {condition.words}")
     state, run = session.state, _ahead(wanted)
-    for steps in range(1, PATIENCE + 1):
-        deed = run.next(state)
-        if deed is None:
+    for steps in range(1, MAX_STEPS + 1):
+        action = run.next(state)
+        if action is None:
             over = (
                 "the run only repeats itself" if getattr(run, "period", 0) else "nothing can happen"
             )
             raise BadInput(f"{wanted} never holds: after {steps - 1} steps {over}")
         try:
-            state = advance(state, deed, session.monitor).state
+            state = advance(state, action, session.monitor).state
         except CannotStep as error:
             raise BadInput(str(error)) from error
         if condition.holds(state):
             return c.RunCommand("fifo", steps)
         yield steps
-    raise BadInput(f"{wanted} does not hold within {PATIENCE:,} steps of the fair schedule")
+    raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} steps of the fair schedule")
 
 
 def _ahead(wanted: str) -> Schedule:

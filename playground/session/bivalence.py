@@ -16,7 +16,7 @@ from typing import Any
 from playground.core import Deliver, Drop, Fire, World, enabled, step
 from playground.protocol import Pid
 from playground.protocol.observations import decisions
-from playground.session.schedule import FairSchedule, drawn, ripe, why_not
+from playground.session.schedule import FairSchedule, drawn, enabled_timers, why_not
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
@@ -42,18 +42,18 @@ class BivalentSchedule:
     def __init__(self) -> None:
         self._fair = FairSchedule()
         self._turns: deque[Pid] = deque()
-        self._way: deque[Move] = deque()  # the planned steps; a choice cancels them
+        self._path: deque[Move] = deque()  # the planned steps; a choice cancels them
         self._settled = False
         self._bivalent: dict[World, bool] = {}
 
     def next(self, state: State) -> SessionAction | None:
         if state.world.choosing:
-            self._way.clear()
-        elif not self._way and not self._settled:
-            self._way.extend(self._next_turn(state))
-        if not self._way:
+            self._path.clear()
+        elif not self._path and not self._settled:
+            self._path.extend(self._next_turn(state))
+        if not self._path:
             return self._fair.next(state)
-        move = self._way.popleft()
+        move = self._path.popleft()
         return _of_session(state, move) if isinstance(move, Deliver) else move
 
     def _next_turn(self, state: State) -> tuple[Move, ...]:
@@ -66,8 +66,8 @@ class BivalentSchedule:
         for _ in range(0 if self._settled else len(self._turns)):
             self._turns.rotate(-1)
             if due := _due(state, self._turns[-1]):
-                ways = _detours(world, due)
-                return next((way for way, after in ways if self._open(after)), ())
+                paths = _detours(world, due)
+                return next((path for path, after in paths if self._open(after)), ())
         return ()
 
     def _open(self, world: World) -> bool:
@@ -93,8 +93,8 @@ def _outcome(world: World, random: Random) -> tuple[Any] | None:
     """
     seen = decisions(world.rules.observed)
     for _ in range(FAR):
-        if told := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):
-            return (told[0],)
+        if decided := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):
+            return (decided[0],)
         if world.choosing:
             world = step(world, drawn(world, random.random()))
             continue
@@ -108,17 +108,17 @@ def _outcome(world: World, random: Random) -> tuple[Any] | None:
 
 def _detours(world: World, due: Move) -> Iterator[tuple[tuple[Move, ...], World]]:
     """Yield the paths that end with the step `due`, shortest first, each with its final world."""
-    ways: deque[tuple[tuple[Move, ...], World]] = deque([((), world)])
+    paths: deque[tuple[tuple[Move, ...], World]] = deque([((), world)])
     known = {world}
-    while ways and len(known) < DETOURS:
-        way, world = ways.popleft()
+    while paths and len(known) < DETOURS:
+        path, world = paths.popleft()
         if world.choosing:
             continue
-        yield (*way, due), step(world, due)
+        yield (*path, due), step(world, due)
         for move in enabled(world):
             if isinstance(move, Move) and move != due and (after := step(world, move)) not in known:
                 known.add(after)
-                ways.append(((*way, move), after))
+                paths.append(((*path, move), after))
 
 
 def _due(state: State, pid: Pid) -> Move | None:
@@ -126,7 +126,7 @@ def _due(state: State, pid: Pid) -> Move | None:
     for flight in state.in_flight():
         if flight.envelope.dst == pid and why_not(state, flight) is None:
             return Deliver(flight.envelope)
-    return next((Fire(*timer) for timer in ripe(state) if timer[0] == pid), None)
+    return next((Fire(*timer) for timer in enabled_timers(state) if timer[0] == pid), None)
 
 
 def _without_held(state: State) -> World:

@@ -80,8 +80,8 @@ def _reach(
     for n in steps:
         event, cause = events[n]
         own = places(event, pids)
-        heard = cause in later and (event.src in later[cause] or not later[cause])
-        if n != steps[0] and not heard and lanes.isdisjoint(own):
+        received = cause in later and (event.src in later[cause] or not later[cause])
+        if n != steps[0] and not received and lanes.isdisjoint(own):
             continue
         found[n] = "future"
         lanes.update(() if event.action in EVERYBODY else own)

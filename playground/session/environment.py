@@ -32,7 +32,7 @@ def unsubmitted(
     """
     asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
     asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]
-    for action in history.deeds():
+    for action in history.actions():
         yield
         if isinstance(action, Ask):
             asks = [ask for ask in asks if type(ask.input) is not type(action.input)]

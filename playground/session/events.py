@@ -158,27 +158,29 @@ class StepRecord(Record):
         return {n: getattr(self.what, n) for n in self.what.names()} if self.what else {}
 
 
-def tell(before: State, deed: SessionAction, result: Transition) -> StepRecord:
+def step_record(before: State, action: SessionAction, result: Transition) -> StepRecord:
     """Build the record of the step that an action took from the state `before`."""
     after = result.state
     new = [after.flights[k] for k in range(before.keys, after.keys) if k in after.flights]
-    told = [
+    outputs = [
         (h.pid, e.output)
         for h in result.step.node_steps
         for e in h.effects
-        if isinstance(e, Emit) and not isinstance(deed, CrashInStep)  # already reported
+        if isinstance(e, Emit) and not isinstance(action, CrashInStep)  # already reported
     ]
     return StepRecord(
         n=after.step,
-        command=spell(before, deed),
-        done=deed,
+        command=spell(before, action),
+        done=action,
         changes=tuple(_changes(before, after)),
         sent=tuple(new),
-        told=tuple(told),
+        told=tuple(outputs),
         outside=tuple(o.breach.what for o in _last(after.outside, after.step)),
         broken=tuple((b.property, b.why) for b in _last(after.broken, after.step)),
-        note=_cut_short(before, after) if isinstance(deed, CrashInStep) else _note(before, result),
-        **_about(before, deed, result),
+        note=_cut_short(before, after)
+        if isinstance(action, CrashInStep)
+        else _note(before, result),
+        **_about(before, action, result),
     )
 
 
@@ -190,9 +192,9 @@ def _last(noted: Sequence[Noted], step: int) -> Sequence[Noted]:
     return noted[first:]
 
 
-def spell(before: State, deed: SessionAction) -> str:
+def spell(before: State, action: SessionAction) -> str:
     """Return the line of the notation that performs an action in the state `before`."""
-    match deed:
+    match action:
         case MessageAction(verb, key):
             return f"{verb} {before.flights[key].name}" if key in before.flights else verb
         case EditInFlight(key, message):
@@ -205,11 +207,11 @@ def spell(before: State, deed: SessionAction) -> str:
             link = link_text(envelope.src, envelope.dst)
             return f"forge {kind} {link}{_fields(envelope.message)}"
         case Fire(pid, timer):
-            fire = "choose" if is_choice(deed) else "fire"
+            fire = "choose" if is_choice(action) else "fire"
             name = dotted((*timer.path, type(timer.bare).__name__))
             return f"{fire} {name_text(pid)} {name}{_fields(timer.bare)}"
-        case Ask(pid, Oracle(who) as belief):
-            return f"{belief.label} {name_text(pid)} {name_text(who)}"
+        case Ask(pid, Oracle(who) as report):
+            return f"{report.label} {name_text(pid)} {name_text(who)}"
         case Ask(pid, first, then):
             inputs = " then ".join(map(typed, (first, *then)))
             return f"ask {name_text(pid)} {inputs}"
@@ -236,7 +238,7 @@ def spell(before: State, deed: SessionAction) -> str:
         case Heal(links):
             [(src, dst)] = links or {("", "")}
             return f"heal {link_text(src, dst)}"
-    raise TypeError(deed)
+    raise TypeError(action)
 
 
 def spell_cut(links: frozenset[Link]) -> str:
@@ -274,14 +276,14 @@ def _fields(event: ProtocolEvent, old: ProtocolEvent | None = None) -> str:
     )
 
 
-def _about(before: State, deed: SessionAction, result: Transition) -> dict[str, Any]:
-    if isinstance(deed, CrashInStep):
-        return {"action": "crash", "pid": deed.pid}
-    verb = spell(before, deed).split()[0]
+def _about(before: State, action: SessionAction, result: Transition) -> dict[str, Any]:
+    if isinstance(action, CrashInStep):
+        return {"action": "crash", "pid": action.pid}
+    verb = spell(before, action).split()[0]
     about: dict[str, Any] = {"action": verb}
     flight: InFlightMessage | None = None
-    if isinstance(deed, MessageAction | EditInFlight):
-        flight = before.flights.get(deed.key)
+    if isinstance(action, MessageAction | EditInFlight):
+        flight = before.flights.get(action.key)
     match result.action:
         case Edit(envelope, message):
             about |= {"src": envelope.src, "dst": envelope.dst, "what": message}
@@ -328,8 +330,8 @@ def _cut_short(before: State, after: State) -> str:
     """Describe what a crash in the middle of the previous step removed from that step."""
     unsent = len(before.flights) - len(after.flights)
     were = "was" if unsent == 1 else "were"
-    told = f": {unsent} of its messages {were} never sent" if unsent > 0 else ""
-    return f"step {before.step} was cut short{told}"
+    detail = f": {unsent} of its messages {were} never sent" if unsent > 0 else ""
+    return f"step {before.step} was cut short{detail}"
 
 
 def _note(before: State, result: Transition) -> str:
@@ -355,10 +357,10 @@ def _note(before: State, result: Transition) -> str:
     if step.node_steps and hasattr(step.node_steps[0].after, "__note__"):
         last: Any = step.node_steps[-1].after  # explains a step that changes only hidden variables
         return str(last.__note__(step.node_steps[0].before))
-    return _hour(result)
+    return _time_note(result)
 
 
-def _hour(result: Transition) -> str:
+def _time_note(result: Transition) -> str:
     """Describe the time after it has advanced, or the reading of a clock that was set."""
     time = result.state.world.time
     if time is not None and isinstance(result.action, Elapse):

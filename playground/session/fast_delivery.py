@@ -27,11 +27,11 @@ from playground.protocol.roles import acted
 from playground.session.checkpoint import Checkpoint, pack
 from playground.session.requests import after_output
 from playground.session.state import Depth, InFlightMessage, OutputRecord, State, is_decision
-from playground.session.transitions import NOWHERE, judge
+from playground.session.transitions import ZERO_DEPTH, record_verdicts
 from playground.values import Map, replace
 
 
-def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
+def begin_batch(state: State, monitor: Monitor) -> DeliveryBatch | None:
     """Start a batch from this state, or return None if the world does not support batches."""
     world = state.world
     unusual = (
@@ -41,10 +41,10 @@ def begin_stretch(state: State, monitor: Monitor) -> Stretch | None:
     shaped = model.capacity or model.graph or world.rules.memory
     more = shaped or world.tampered or world.programs or in_flight_indices(world.rules.observed)
     ordered = not isinstance(world.network, Bag)
-    return None if unusual or more or ordered else Stretch(state, monitor)
+    return None if unusual or more or ordered else DeliveryBatch(state, monitor)
 
 
-class _Stage(WorldView):
+class _BatchWorld(WorldView):
     """The mutable world of a batch, without its network."""
 
     __slots__ = (
@@ -70,19 +70,19 @@ class _Stage(WorldView):
         self.corrupt, self.time, self.choosing = world.corrupt, world.time, world.choosing
 
 
-class Stretch:
+class DeliveryBatch:
     """A state that advances in place. Its fields mirror those of State."""
 
     def __init__(self, state: State, monitor: Monitor) -> None:
         self._start = state  # supplies the fields that the batch does not change
         self._monitor = monitor
         self._compares = any(p.kind == "between" and p.each is None for p in monitor.properties)
-        self.world = _Stage(state.world)
+        self.world = _BatchWorld(state.world)
         self.flights = dict(state.flights)
         self.step, self.keys, self.numbers = state.step, state.keys, state.numbers
         self.ran: Pid = ""  # the node that took the last step
         self._depths, self._sent = dict(state.depths), dict(state.sent)
-        self._writes, self._told = dict(state.writes), dict(state.told)
+        self._writes, self._outputs = dict(state.writes), dict(state.told)
         self._decisions, self._latest = dict(state.decisions), dict(state.latest)
         self._requests = state.requests
 
@@ -127,7 +127,7 @@ class Stretch:
             depths=PersistentMap(self._depths),
             sent=PersistentMap(self._sent),
             writes=PersistentMap(self._writes),
-            told=PersistentMap(self._told),
+            told=PersistentMap(self._outputs),
             decisions=PersistentMap(self._decisions),
             latest=PersistentMap(self._latest),
             requests=self._requests,
@@ -138,12 +138,12 @@ class Stretch:
         flight = self.flights.get(key)
         if flight is None or flight.held or not flight.envelope.genuine:
             return False
-        envelope, stage = flight.envelope, self.world
+        envelope, world = flight.envelope, self.world
         pid, message = envelope.dst, envelope.message
-        before = stage.nodes[pid]
+        before = world.nodes[pid]
         handler = before.handlers.get(type(message))
         unusual = before.layers or before._ignores or envelope.path
-        if handler is None or unusual or pid in stage.down:
+        if handler is None or unusual or pid in world.down:
             return False
         try:
             after, effects = acted(before, handler, (envelope.src, *astuple(message)))
@@ -152,29 +152,29 @@ class Stretch:
         for effect in effects:
             if isinstance(effect, Send):
                 to = effect.to
-                if to == pid or to not in stage.nodes:
+                if to == pid or to not in world.nodes:
                     return False
             elif not isinstance(effect, Write | Emit):
                 return False
         del self.flights[key]
         self.step += 1
         self.ran = pid
-        self._carry_out(pid, effects, flight)
-        earlier = _Stage(stage) if self._compares else stage
-        stage.nodes[pid] = after
+        self._apply_effects(pid, effects, flight)
+        earlier = _BatchWorld(world) if self._compares else world
+        world.nodes[pid] = after
         seen: Sequence[int] = ()
-        if ghosts := stage.ghosts:
-            stage.ghosts = observe(stage, [NodeStep(pid, message, before, after, effects)])
-            seen = changed_observations(ghosts, stage.ghosts)
-        verdicts = self._monitor.check(earlier, stage, Change(((before, after),), seen))
+        if ghosts := world.ghosts:
+            world.ghosts = observe(world, [NodeStep(pid, message, before, after, effects)])
+            seen = changed_observations(ghosts, world.ghosts)
+        verdicts = self._monitor.check(earlier, world, Change(((before, after),), seen))
         for p, verdict in verdicts:
             if bool(verdict) != (p.kind != "eventually" or p.name in self._start.goals):
-                self._start = judge(replace(self._start, step=self.step), verdicts)
+                self._start = record_verdicts(replace(self._start, step=self.step), verdicts)
                 break
         return True
 
-    def _carry_out(self, pid: Pid, effects: list[Effect], cause: InFlightMessage) -> None:
-        own = self._depths.get(pid, NOWHERE)
+    def _apply_effects(self, pid: Pid, effects: list[Effect], cause: InFlightMessage) -> None:
+        own = self._depths.get(pid, ZERO_DEPTH)
         delays = cause.depth if cause.depth > own.delays else own.delays
         written = cause.writes if cause.writes > own.writes else own.writes
         for effect in effects:
@@ -192,11 +192,11 @@ class Stretch:
                 written += 1
                 self._writes[pid] = self._writes.get(pid, 0) + 1
             elif isinstance(effect, Emit):
-                told = OutputRecord(effect.output, self.step, delays, written)
-                self._told[pid] = told
+                record = OutputRecord(effect.output, self.step, delays, written)
+                self._outputs[pid] = record
                 self._requests = after_output(self._requests, pid, effect.output)
-                if is_decision(told.output):
-                    self._decisions.setdefault(pid, told)
-                    self._latest[pid] = told
+                if is_decision(record.output):
+                    self._decisions.setdefault(pid, record)
+                    self._latest[pid] = record
         if delays != own.delays or written != own.writes:
             self._depths[pid] = Depth(delays, written)

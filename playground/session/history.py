@@ -18,7 +18,7 @@ from playground.core import Crash, NotEnabled
 from playground.core.monitor import Monitor
 from playground.session.branch import EVERYBODY, NOBODY, Branch
 from playground.session.checkpoint import Checkpoint, pack
-from playground.session.fast_delivery import Stretch, begin_stretch
+from playground.session.fast_delivery import DeliveryBatch, begin_batch
 from playground.session.schedule import FairSchedule, RandomSchedule
 from playground.session.state import State
 from playground.session.transitions import (
@@ -70,7 +70,7 @@ class History:
         spacing: int = SPACING,
     ) -> None:
         self._monitor = monitor
-        self._deeds: list[SessionAction] = []  # interned actions, except MessageActions
+        self._interned: list[SessionAction] = []  # interned actions, except MessageActions
         self._index: dict[SessionAction, int] = {}
         self.branch = Branch(1)
         self.branch.checkpoints[0] = pack(start, start.in_flight())
@@ -80,49 +80,49 @@ class History:
         self.step = 0
         self.state = start
         self._numbers = {pid: i for i, pid in enumerate(start.world.rules.pids)}
-        self._at_hand: dict[int, State] = {0: start}  # a cache of consecutive states
+        self._cache: dict[int, State] = {0: start}  # a cache of consecutive states
         self._recent = recent
         self._spacing = spacing
         self._spaced = 0  # the step of the last checkpoint on the current branch
         self._due = spacing  # the step at which to consider the next checkpoint
 
-    def do(self, deed: SessionAction) -> Transition:
+    def do(self, action: SessionAction) -> Transition:
         """Take a step. If the same step was already taken from here, follow its branch."""
         step = self.step + 1
-        result = self._carry_out(step, self.state, deed)
-        if self._extend(deed, result) and self._is_due(step, result.state.flights):
+        result = self._apply(step, self.state, action)
+        if self._extend(action, result) and self._is_due(step, result.state.flights):
             self._keep(step, pack(result.state, result.state.in_flight()))
         self._arrive(step, result.state)
         return result
 
-    def would(self, deed: SessionAction) -> Transition:
+    def would(self, action: SessionAction) -> Transition:
         """Return the result of an action without recording it. Raises CannotStep."""
-        return self._carry_out(self.step + 1, self.state, deed)
+        return self._apply(self.step + 1, self.state, action)
 
     def run(self, schedule: FairSchedule | RandomSchedule, steps: int) -> int:
         """Run a schedule for up to `steps` steps, without caching states, and return the steps
         taken.
         """
-        stretch: Stretch | None = None
+        batch: DeliveryBatch | None = None
         done = wait = 0
         try:
-            while done < steps and (deed := schedule.next(stretch or self.state)) is not None:
-                if stretch is None and self.step == self.branch.tip and self.step >= wait:
-                    stretch = begin_stretch(self.state, self._monitor)
+            while done < steps and (action := schedule.next(batch or self.state)) is not None:
+                if batch is None and self.step == self.branch.tip and self.step >= wait:
+                    batch = begin_batch(self.state, self._monitor)
                 done += 1
-                if stretch is None:
-                    self.do(deed)
-                elif not self._goes_on(stretch, deed):
-                    wait = stretch.pause()
-                    self._leave(stretch)
-                    stretch = None
-                    self.do(deed)
+                if batch is None:
+                    self.do(action)
+                elif not self._apply_in_batch(batch, action):
+                    wait = batch.pause()
+                    self._end_batch(batch)
+                    batch = None
+                    self.do(action)
         except BaseException:  # such as Ctrl-C in the middle of a step; keep the finished steps
             del self.branch.ran[len(self.branch.codes) :]
-            self._bring_back(self.branch.tip)
+            self._restore(self.branch.tip)
             raise
-        if stretch is not None:
-            self._leave(stretch)
+        if batch is not None:
+            self._end_batch(batch)
         return done
 
     def again(self) -> Transition | None:
@@ -138,12 +138,12 @@ class History:
         if not 0 <= step <= branch.tip:
             raise NotEnabled(f"there is no step {step}; this branch has steps 0 to {branch.tip}")
         if branch is not self.branch:
-            self._at_hand.clear()
-            self._turn_to(branch)
-        if step not in self._at_hand:
-            with uninterrupted():
-                self._bring_back(step)
-        self.step, self.state = step, self._at_hand[step]
+            self._cache.clear()
+            self._switch_to(branch)
+        if step not in self._cache:
+            with gc_paused():
+                self._restore(step)
+        self.step, self.state = step, self._cache[step]
         return self.state
 
     def undo(self, steps: int = 1) -> State:
@@ -174,14 +174,14 @@ class History:
                 for step in [s for s in kept if s > tip]:
                     del kept[step]
         if self.branch is mark.branch:
-            self._at_hand = _until(mark.step, self._at_hand)
+            self._cache = _until(mark.step, self._cache)
             self._spaced = max(self.branch.checkpoints, default=self.branch.fork)
         self.go(mark.step, mark.branch)
 
     def alone(self) -> History:
         """Return an independent copy of the path to the current step, without other branches."""
         history = History(self.at(0), self._monitor, self._recent, self._spacing)
-        history._deeds, history._index = [*self._deeds], {**self._index}
+        history._interned, history._index = [*self._interned], {**self._index}
         trunk = history.branch
         trunk.codes, trunk.ran = self.codes(0, self.step), self.ran(0, self.step)
         trunk.ends = array("q", self.branch.ends_until(self.step))
@@ -189,33 +189,35 @@ class History:
             trunk.checkpoints |= _until(last, branch.checkpoints)
             trunk.downs |= _until(last, branch.downs)
             trunk.cuts |= _until(last, branch.cuts)
-        history._turn_to(trunk)
-        history._at_hand = _until(self.step, self._at_hand)
+        history._switch_to(trunk)
+        history._cache = _until(self.step, self._cache)
         history.step, history.state = self.step, self.state
         return history
 
     def bookmark(self, name: str) -> None:
         self.bookmarks[name] = self.branch, self.step
 
-    def deed(self, step: int) -> SessionAction:
+    def action(self, step: int) -> SessionAction:
         """Return the action of `step` on the current branch, counting from 1."""
-        return self._deed(self.branch, step)
+        return self._action_of(self.branch, step)
 
-    def deeds(self) -> Iterator[SessionAction]:
+    def actions(self) -> Iterator[SessionAction]:
         """Yield the actions up to the current step, in order."""
-        return (self.deed(i) for i in range(1, self.step + 1))
+        return (self.action(i) for i in range(1, self.step + 1))
+
+    deed, deeds = action, actions  # earlier names, reachable from `playground.testing`
 
     def at(self, step: int) -> State:
         """Return the state after `step` of the current branch, without moving there."""
-        if (state := self._at_hand.get(step)) is not None:
+        if (state := self._cache.get(step)) is not None:
             return state
-        with uninterrupted():
+        with gc_paused():
             near, state = self._nearest(step)
             return self._forward(near, state, step)
 
     def at_hand(self, step: int) -> State | None:
         """Return the state after `step` of the current branch if it is cached, or else None."""
-        return self._at_hand.get(step)
+        return self._cache.get(step)
 
     def walk(self, first: int, last: int) -> Iterator[tuple[int, Transition]]:
         """Replay steps `first` to `last` of the current branch, yielding each number and
@@ -231,13 +233,13 @@ class History:
         """
         start, end = self.at(first - 1), self.at_hand(last)
         # A crash within a step may undo a violation, which then does not show at the end.
-        cut_short = any(isinstance(self.deed(i), CrashInStep) for i in range(first, last + 1))
+        cut_short = any(isinstance(self.action(i), CrashInStep) for i in range(first, last + 1))
         if end is None or end.broken != start.broken or cut_short:
             yield from self._follow(first - 1, start, last)
             return
         state, unwatched = start, Monitor((), ())
         for step in range(first, last + 1):
-            result = advance(state, self.deed(step), unwatched)
+            result = advance(state, self.action(step), unwatched)
             yield step, result
             state = result.state
 
@@ -245,60 +247,60 @@ class History:
         """Replay the steps after `step` up to `last`, starting from `state`."""
         before: State | None = None
         for i in range(step + 1, last + 1):
-            result = self._carry_out(i, state, self.deed(i), before)
+            result = self._apply(i, state, self.action(i), before)
             yield i, result
             before, state = state, result.state
 
-    def _carry_out(
-        self, step: int, state: State, deed: SessionAction, before: State | None = None
+    def _apply(
+        self, step: int, state: State, action: SessionAction, before: State | None = None
     ) -> Transition:
         """Apply the action of `step` to `state`. `before` is the preceding state, if known."""
-        if not isinstance(deed, CrashInStep):
-            return advance(state, deed, self._monitor)
+        if not isinstance(action, CrashInStep):
+            return advance(state, action, self._monitor)
         if step == 1:
             raise NotEnabled("there is no step yet for the crash to interrupt")
-        lit = advance(before or self.at(step - 2), Crash(deed.pid, deed.after), self._monitor)
-        return advance(lit.state, self.deed(step - 1), self._monitor)
+        armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
+        return advance(armed.state, self.action(step - 1), self._monitor)
 
-    def _goes_on(self, stretch: Stretch, deed: SessionAction) -> bool:
+    def _apply_in_batch(self, batch: DeliveryBatch, action: SessionAction) -> bool:
         """Apply an action within a batch. Return False if it is not a simple delivery."""
         if (
-            type(deed) is not MessageAction
-            or deed.verb != "deliver"
-            or not stretch.deliver(deed.key)
+            type(action) is not MessageAction
+            or action.verb != "deliver"
+            or not batch.deliver(action.key)
         ):
             return False
-        self.branch.ran.append(self._numbers[stretch.ran])
-        self.branch.codes.append(deed.key * len(VERBS) + _DELIVER)
-        if stretch.step >= self._due and self._is_due(stretch.step, stretch.flights):
-            self._keep(stretch.step, stretch.checkpoint())
+        self.branch.ran.append(self._numbers[batch.ran])
+        self.branch.codes.append(action.key * len(VERBS) + _DELIVER)
+        if batch.step >= self._due and self._is_due(batch.step, batch.flights):
+            self._keep(batch.step, batch.checkpoint())
         return True
 
-    def _leave(self, stretch: Stretch) -> None:
+    def _end_batch(self, batch: DeliveryBatch) -> None:
         """End a batch and move to its final state."""
-        if stretch.step != self.step:
-            self._at_hand.clear()
-            self._arrive(stretch.step, stretch.state())
+        if batch.step != self.step:
+            self._cache.clear()
+            self._arrive(batch.step, batch.state())
 
     def _forward(self, step: int, state: State, last: int) -> State:
         """Replay from `step` to `last` on the current branch, using batches where possible."""
         before: State | None = None
-        stretch: Stretch | None = None
+        batch: DeliveryBatch | None = None
         wait = 0
         codes = pairwise([*self.codes(step, last), 0])
         for i, (code, following) in enumerate(codes, step + 1):
             cut_short = following < 0 and isinstance(self.decode(following), CrashInStep)
             if code >= 0 and code % len(VERBS) == _DELIVER and not cut_short:
-                if stretch is None and i >= wait:
-                    stretch = begin_stretch(state, self._monitor)
-                if stretch is not None and stretch.deliver(code // len(VERBS)):
+                if batch is None and i >= wait:
+                    batch = begin_batch(state, self._monitor)
+                if batch is not None and batch.deliver(code // len(VERBS)):
                     continue
-            if stretch is not None:
-                wait = stretch.pause()
-                before, state, stretch = None, stretch.state(), None
-            result = self._carry_out(i, state, self.decode(code), before)
+            if batch is not None:
+                wait = batch.pause()
+                before, state, batch = None, batch.state(), None
+            result = self._apply(i, state, self.decode(code), before)
             before, state = state, result.state
-        return state if stretch is None else stretch.state()
+        return state if batch is None else batch.state()
 
     def codes(self, first: int, last: int) -> array[int]:
         """Return the encoded actions of the steps after `first` up to `last`. See `decode`."""
@@ -314,30 +316,34 @@ class History:
             ran = branch.ran[part] + ran
         return ran
 
-    def _extend(self, deed: SessionAction, result: Transition) -> bool:
+    def _extend(self, action: SessionAction, result: Transition) -> bool:
         """Follow an existing branch that continues with this action, or else record a new step,
         forking if necessary. Return whether the step is new.
         """
         if self.step < self.branch.tip:
-            if self.deed(self.step + 1) == deed:
+            if self.action(self.step + 1) == action:
                 return False
             owner = self.branch.owner(self.step)
-            for twin in self.branches:
-                kin = twin is owner or (twin.parent is owner and twin.fork == self.step)
-                if kin and twin.tip > self.step and self._deed(twin, self.step + 1) == deed:
-                    self._turn_to(twin)
+            for other in self.branches:
+                related = other is owner or (other.parent is owner and other.fork == self.step)
+                if (
+                    related
+                    and other.tip > self.step
+                    and self._action_of(other, self.step + 1) == action
+                ):
+                    self._switch_to(other)
                     return False
             self.branches.append(Branch(len(self.branches) + 1, owner, self.step))
-            self._turn_to(self.branches[-1])
-        self._note(deed, result)
-        self.branch.codes.append(self._encode(deed))
+            self._switch_to(self.branches[-1])
+        self._record_nodes(action, result)
+        self.branch.codes.append(self._encode(action))
         return True
 
-    def _note(self, deed: SessionAction, result: Transition) -> None:
+    def _record_nodes(self, action: SessionAction, result: Transition) -> None:
         """Record which node took a new step, and any change in crashed nodes or cut links."""
         pids = {node_step.pid for node_step in result.step.node_steps}
-        if isinstance(deed, MessageAction) and deed.verb == "deliver":
-            pids.add(self.state.flights[deed.key].envelope.dst)
+        if isinstance(action, MessageAction) and action.verb == "deliver":
+            pids.add(self.state.flights[action.key].envelope.dst)
         who = EVERYBODY if len(pids) > 1 else NOBODY
         self.branch.ran.append(self._numbers[pids.pop()] if len(pids) == 1 else who)
         before, after, step = self.state.world, result.state.world, result.state.step
@@ -346,22 +352,22 @@ class History:
         if bool(after.cuts) != bool(before.cuts):
             self.branch.cuts[step] = bool(after.cuts)
 
-    def _encode(self, deed: SessionAction) -> int:
-        if isinstance(deed, MessageAction):
-            return deed.key * len(VERBS) + VERBS.index(deed.verb)
-        if deed not in self._index:
-            self._index[deed] = len(self._deeds)
-            self._deeds.append(deed)
-        return -1 - self._index[deed]
+    def _encode(self, action: SessionAction) -> int:
+        if isinstance(action, MessageAction):
+            return action.key * len(VERBS) + VERBS.index(action.verb)
+        if action not in self._index:
+            self._index[action] = len(self._interned)
+            self._interned.append(action)
+        return -1 - self._index[action]
 
-    def _deed(self, branch: Branch, step: int) -> SessionAction:
+    def _action_of(self, branch: Branch, step: int) -> SessionAction:
         owner = branch.owner(step)
         return self.decode(owner.codes[step - owner.fork - 1])
 
     def decode(self, code: int) -> SessionAction:
         """Return the action that a code stands for."""
         if code < 0:
-            return self._deeds[-1 - code]
+            return self._interned[-1 - code]
         return MessageAction(VERBS[code % len(VERBS)], self.key(code))
 
     @staticmethod
@@ -369,9 +375,9 @@ class History:
         """Return the key of the message that a non-negative code refers to."""
         return code // len(VERBS)
 
-    def _turn_to(self, branch: Branch) -> None:
+    def _switch_to(self, branch: Branch) -> None:
         """Switch to a branch that shares all steps up to the current one."""
-        self._at_hand = _until(self.step, self._at_hand)
+        self._cache = _until(self.step, self._cache)
         self.branch = branch
         self._spaced = max(branch.checkpoints, default=branch.fork)
         self._due = self._spaced + self._spacing
@@ -379,8 +385,8 @@ class History:
     def _arrive(self, step: int, state: State) -> None:
         """Make `step` the current step, and evict the oldest cached state if the cache is full."""
         self.step, self.state = step, state
-        self._at_hand[step] = state
-        self._at_hand.pop(step - self._recent, None)
+        self._cache[step] = state
+        self._cache.pop(step - self._recent, None)
 
     def _is_due(self, step: int, flights: Sized) -> bool:
         """Check whether a checkpoint is due."""
@@ -400,17 +406,17 @@ class History:
             assert branch.parent is not None, "the trunk begins with a checkpoint"
             branch, limit = branch.parent, min(limit, branch.fork)
         near = spaced[bisect_right(spaced, limit) - 1]
-        if near <= self.step <= step and self.step in self._at_hand:
+        if near <= self.step <= step and self.step in self._cache:
             return self.step, self.state
         return near, branch.checkpoints[near].state()
 
-    def _bring_back(self, step: int) -> None:
+    def _restore(self, step: int) -> None:
         """Cache the state of `step` and those just before it, because an undo often follows."""
         near, state = self._nearest(step)
         if step - near > LAST:
             near, state = step - LAST, self._forward(near, state, step - LAST)
-        if near not in self._at_hand:
-            self._at_hand = {near: state}
+        if near not in self._cache:
+            self._cache = {near: state}
         for i, result in self._follow(near, state, step):
             self._arrive(i, result.state)
 
@@ -421,7 +427,7 @@ def _until(step: int, kept: Mapping[int, T]) -> dict[int, T]:
 
 
 @contextmanager
-def uninterrupted() -> Iterator[None]:
+def gc_paused() -> Iterator[None]:
     """Pause the garbage collector. It takes most of a run's time and finds nothing, because
     immutable values form no cycles.
     """

@@ -16,7 +16,7 @@ from playground.protocol.detector import Accuse, Appoint, Clear
 from playground.protocol.membership import NewView
 from playground.protocol.roles import taker
 from playground.session.nominal import topic
-from playground.session.schedule import FairSchedule, ripe, when_idle, why_not
+from playground.session.schedule import FairSchedule, enabled_timers, when_idle, why_not
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
@@ -98,7 +98,7 @@ class Steady:
 def _when_quiet(state: State) -> SessionAction | None:
     """Let time pass until something happens."""
     if state.world.rules.model.timing == "async":
-        return _earliest(state, ripe(state))
+        return _earliest(state, enabled_timers(state))
     action = when_idle(state)
     if isinstance(action, Fire) and _stops_time(state, action) and (by := until_due(state.world)):
         return Elapse(by)
@@ -139,13 +139,19 @@ def _recent(state: State) -> MessageAction | None:
 def _between_backlog(state: State) -> Fire | None:
     """Fire the next timer once the backlog has had its share of the steps since the last one."""
     share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
-    return _earliest(state, ripe(state)) if share >= BACKLOG * len(state.world.nodes) else None
+    return (
+        _earliest(state, enabled_timers(state))
+        if share >= BACKLOG * len(state.world.nodes)
+        else None
+    )
 
 
 def _starved(state: State, depth: int) -> Fire | None:
     """Return a timer that has been running since the run had this causal depth."""
     running = state.clock.running
-    return _earliest(state, [t for t in ripe(state) if t in running and running[t].depth <= depth])
+    return _earliest(
+        state, [t for t in enabled_timers(state) if t in running and running[t].depth <= depth]
+    )
 
 
 def _earliest(state: State, timers: Sequence[tuple[Pid, Timer]]) -> Fire | None:

@@ -8,7 +8,7 @@ from time import perf_counter
 from typing import Generic, TypeVar
 
 from playground.core import CannotStep
-from playground.session.history import LAST, uninterrupted
+from playground.session.history import LAST, gc_paused
 from playground.session.schedule import FairSchedule, RandomSchedule, Schedule
 from playground.session.session import Session
 from playground.text import commands as c
@@ -131,11 +131,11 @@ def _take(session: Session, schedule: Schedule, steps: int, left: int) -> int:
     """Run one slice, caching states only near the end of the run."""
     if left < LAST or not isinstance(schedule, FairSchedule | RandomSchedule):
         return session.run(schedule, steps)
-    with uninterrupted():
+    with gc_paused():
         return session.history.run(schedule, steps)
 
 
-def carry_out(
+def execute_all(
     session: Session,
     commands: Sequence[c.Command],
     refused: Callable[[int, BadInput], None],

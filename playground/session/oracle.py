@@ -9,7 +9,7 @@ from playground.protocol.events import Emit, Indicate
 from playground.session.history import History
 from playground.session.state import State
 
-PATIENCE = 2_000
+MAX_STEPS = 2_000
 """The maximum number of steps to process in one call."""
 
 KEPT = 500
@@ -19,7 +19,7 @@ KEPT = 500
 def scenes(history: History) -> Iterator[Scene]:
     """Yield the detectors' outputs at each step of a run, for `detector.satisfied`."""
     yield _beginning(history)
-    yield from _told(history, 1)
+    yield from _scenes_from(history, 1)
 
 
 def _beginning(history: History) -> Scene:
@@ -29,15 +29,15 @@ def _beginning(history: History) -> Scene:
     return Scene(frozenset(first.rules.pids) - first.down, leaders)
 
 
-def _told(history: History, first: int) -> Iterator[Scene]:
+def _scenes_from(history: History, first: int) -> Iterator[Scene]:
     for _, result in history.walk(first, history.step):
         effects = [(h.pid, e) for h in result.step.node_steps for e in h.effects]
-        told = [(pid, e.output) for pid, e in effects if isinstance(e, Emit | Indicate)]
+        outputs = [(pid, e.output) for pid, e in effects if isinstance(e, Emit | Indicate)]
         world = result.state.world
-        yield Scene(frozenset(world.rules.pids) - world.down, tuple(told))
+        yield Scene(frozenset(world.rules.pids) - world.down, tuple(outputs))
 
 
-class Witness:
+class DetectorChecker:
     """Tracks which detector classes fit the outputs of a session. Results are cached, so steps are
     not processed twice, even after an undo.
     """
@@ -55,12 +55,12 @@ class Witness:
         """Return the classes that fit the run so far, or None if that would take too long."""
         step, state = self._history.step, self._history.state
         known, opinions = self._nearest(step)
-        if step - known > PATIENCE:
+        if step - known > MAX_STEPS:
             return None
         if known < 0:
             opinions.hear(_beginning(self._history))
             known = 0
-        for scene in _told(self._history, known + 1) if step > known else ():
+        for scene in _scenes_from(self._history, known + 1) if step > known else ():
             opinions.hear(scene)
         self._known.pop(step, None)
         self._known[step] = state, opinions

@@ -21,7 +21,7 @@ from playground.session.transitions import EditInFlight
 from playground.text import commands as c
 from playground.text import notation
 from playground.text.errors import BadInput, unknown
-from playground.text.notation import ANYBODY, Misfit, conform, fields_of, name_of
+from playground.text.notation import ANY_NODE, TypeMismatch, conform, fields_of, name_of
 from playground.values import naturally, replace, text
 
 E = TypeVar("E", bound=Event)
@@ -73,7 +73,7 @@ class Resolver:
 
     def _nodes(self, *names: str) -> None:
         for name in names:
-            if name != ANYBODY:
+            if name != ANY_NODE:
                 self.node(name)
 
     def _selected(self, selector: c.Selector) -> Wanted | None:
@@ -151,7 +151,7 @@ class Resolver:
         """Return the detector inputs for the named process, or for all running processes."""
         who, world = self.node(command.who), state.world
         up = [pid for pid in self._pids if pid not in world.down]
-        pids = up if command.pid == ANYBODY else [self.node(command.pid)]
+        pids = up if command.pid == ANY_NODE else [self.node(command.pid)]
         found = [
             AskNode(pid, taken[command.verb](who))
             for pid in pids
@@ -169,12 +169,12 @@ class Resolver:
         """
         path, _, name = command.timer.rpartition(".")
         wanted = self._wanted(_sort(command), name, command.fields)
-        if command.pid != ANYBODY:
+        if command.pid != ANY_NODE:
             self.node(command.pid)
         found = [
             Fire(pid, timer)
             for pid, timer in sorted(state.world.timers, key=repr)
-            if command.pid in (ANYBODY, pid)
+            if command.pid in (ANY_NODE, pid)
             and _has(timer.bare, wanted)
             and f".{dotted(timer.path)}".endswith(f".{path}" if path else "")
         ]
@@ -182,7 +182,7 @@ class Resolver:
             timers = [f"{p} {t}" for p, t in naturally(state.world.timers)]
             there = f"pending timers: {', '.join(timers)}" if timers else "no timer is set"
             raise BadInput(f"{command.pid} has not set {command.timer}; {there}")
-        if command.pid != ANYBODY and len(found) > 1:
+        if command.pid != ANY_NODE and len(found) > 1:
             names = " or ".join(str(f.timer) for f in found)
             raise BadInput(f"{command} matches {names}; add its layer or its fields")
         return found
@@ -214,7 +214,7 @@ class Resolver:
 
     def clock(self, command: c.ClockCommand) -> list[SetClock]:
         """Return one action for each clock that the command names."""
-        pids = self._pids if command.pid == ANYBODY else [self.node(command.pid)]
+        pids = self._pids if command.pid == ANY_NODE else [self.node(command.pid)]
         return [SetClock(pid, command.rate, command.offset, command.strobe) for pid in pids]
 
     def corrupt(self, state: State, command: c.CorruptCommand) -> list[Corrupt]:
@@ -262,15 +262,15 @@ class Resolver:
                 raise BadInput(unknown(f"field of {kind.__name__}", name, types))
             try:
                 values[name] = conform(tree, types[name], self._protocol.classes)
-            except Misfit as misfit:
-                raise BadInput(f"{kind.__name__}.{name}: {misfit.sentence}") from None
+            except TypeMismatch as mismatch:
+                raise BadInput(f"{kind.__name__}.{name}: {mismatch.sentence}") from None
         return values
 
 
 def _fits(envelope: Envelope, selector: c.Selector, wanted: Wanted | None) -> bool:
     return (
-        selector.src in (ANYBODY, envelope.src)
-        and (ANYBODY in selector.dsts or envelope.dst in selector.dsts)
+        selector.src in (ANY_NODE, envelope.src)
+        and (ANY_NODE in selector.dsts or envelope.dst in selector.dsts)
         and (wanted is None or _has(envelope.message, wanted))
     )
 

@@ -124,7 +124,7 @@ def drawn(world: WorldView, lot: float) -> Fire:
     return Fire(*first[int(lot * len(first))])
 
 
-def ripe(state: Present) -> list[tuple[Pid, Timer]]:
+def enabled_timers(state: Present) -> list[tuple[Pid, Timer]]:
     """Return the timers that may fire, least recently fired first.
 
     That is every set timer; with clocks, only those that are due; in rounds, each once per round.
@@ -144,7 +144,7 @@ def when_idle(state: Present) -> SessionAction | None:
     """Return the action for when no message is deliverable: fire a timer, end the round, or advance
     time to the next deadline. Return None if nothing can happen.
     """
-    if timers := ripe(state):
+    if timers := enabled_timers(state):
         return Fire(*timers[0])
     if state.world.rules.model.timing == "rounds":
         return Tick()
@@ -161,7 +161,7 @@ class Odds(Record):
     recover: float = 0.5
 
 
-class Luck:
+class FaultSource:
     """A seeded random source that injects faults into a run."""
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
@@ -224,18 +224,22 @@ class Luck:
         return MessageAction("deliver", key)
 
 
-class Unlucky:
+class FaultySchedule:
     """Wraps a schedule and injects random faults."""
 
-    def __init__(self, schedule: Schedule, luck: Luck) -> None:
+    def __init__(self, schedule: Schedule, source: FaultSource) -> None:
         self._schedule = schedule
-        self._luck = luck
+        self._source = source
 
     def next(self, state: State) -> SessionAction | None:
-        if fault := self._luck.of_node(state):
+        if fault := self._source.of_node(state):
             return fault
-        deed = self._schedule.next(state)
-        return self._luck.of_message(state, deed.key) if isinstance(deed, MessageAction) else deed
+        action = self._schedule.next(state)
+        return (
+            self._source.of_message(state, action.key)
+            if isinstance(action, MessageAction)
+            else action
+        )
 
 
 STUCK = -1
@@ -252,37 +256,39 @@ class RandomSchedule:
     """
 
     def __init__(self, seed: int, odds: Odds = Odds()) -> None:
-        self._luck = Luck(seed, odds)
+        self._source = FaultSource(seed, odds)
         self._keys: list[int] = []  # keys of messages in flight, stale keys, and STUCK
         self._known = 0
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
         self._open = 0  # the number of entries that are not STUCK
 
     def next(self, state: Present) -> SessionAction | None:
-        luck, world = self._luck, state.world
+        source, world = self._source, state.world
         if world.choosing:
-            return drawn(world, luck.draw())
-        if luck.odds.crashes and (deed := luck.of_node(state)):
-            return deed
-        if world.time is not None and (deed := luck.of_time(state)):
-            return deed
+            return drawn(world, source.draw())
+        if source.odds.crashes and (action := source.of_node(state)):
+            return action
+        if world.time is not None and (action := source.of_time(state)):
+            return action
         key = self._draw(state)
-        own: list[SessionAction] = [Fire(*timer) for timer in ripe(state)] if world.timers else []
+        own: list[SessionAction] = (
+            [Fire(*timer) for timer in enabled_timers(state)] if world.timers else []
+        )
         own += next_inputs(world) if world.programs else []
-        if own and (key is None or luck.below(len(self._keys) + 1 + len(own)) < len(own)):
-            return own[luck.below(len(own))]
+        if own and (key is None or source.below(len(self._keys) + 1 + len(own)) < len(own)):
+            return own[source.below(len(own))]
         if key is None:
             return when_idle(state)
-        if world.down or luck.odds.loss or luck.odds.duplicate:
-            return luck.of_message(state, key)
+        if world.down or source.odds.loss or source.odds.duplicate:
+            return source.of_message(state, key)
         return MessageAction("deliver", key)
 
     def _draw(self, state: Present) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
-        keys, flights, draw = self._keys, state.flights, self._luck.draw
+        keys, flights, draw = self._keys, state.flights, self._source.draw
         world = state.world
         free = flows(world)
-        forever = not self._luck.odds.crashes and stays(world)
+        forever = not self._source.odds.crashes and stays(world)
         self._look(state, forever and not free)
         back: list[int] = []
         while self._open:
@@ -300,7 +306,7 @@ class RandomSchedule:
                 break
             back.append(STUCK if forever else key)
         else:
-            self._luck.pass_over(len(keys))
+            self._source.pass_over(len(keys))
             key = STUCK
         keys += back
         self._open += 0 if forever else len(back)

@@ -29,8 +29,8 @@ from playground.protocol import Map, Model, Property
 from playground.search.liveness.perfect_detector import corrections
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
-from playground.session.events import StepRecord, tell
-from playground.session.history import LAST, History, uninterrupted
+from playground.session.events import StepRecord, step_record
+from playground.session.history import LAST, History, gc_paused
 from playground.session.live import LiveSchedule, Steady
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
@@ -50,7 +50,15 @@ from playground.session.transitions import (
     Verb,
     start,
 )
-from playground.session.verdicts import LIVE, PATIENCE, FairRun, Slowly, Word, at_once, verdicts
+from playground.session.verdicts import (
+    FAIR_STEPS,
+    LIVE_STEPS,
+    FairRun,
+    Incremental,
+    Word,
+    run_to_end,
+    verdicts,
+)
 from playground.session.waiting import NothingToDo, why_idle
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -86,8 +94,10 @@ class Session:
             raise BadInput(f"{protocol.name} can't be set up: {error}") from error
         self.resolver = Resolver(self.protocol, world)
         self.seed = 0  # for the choices that the fair schedule makes for nodes
-        self._judged: tuple[State, dict[str, Word]] | None = None
-        self._led: tuple[Schedule, State] | None = None  # the last schedule, and where it stopped
+        self._verdicts: tuple[State, dict[str, Word]] | None = None
+        self._last_run: tuple[Schedule, State] | None = (
+            None  # the last schedule, and where it stopped
+        )
         self.transcript: list[Entry] = []
         self.listeners: list[Callable[[str], None]] = []  # called with each executed command
 
@@ -110,7 +120,7 @@ class Session:
         """
         mark = self.history.mark()
         try:
-            self._carry_out(command)
+            self._execute(command)
         except CannotStep as error:
             self.history.roll_back(mark)
             raise BadInput(str(error)) from error
@@ -153,10 +163,10 @@ class Session:
 
         Raises BadInput if the line is invalid.
         """
-        deeds = list(self._deeds(parse(line)))
+        actions = list(self._resolve(parse(line)))
         try:
-            for deed in deeds:
-                self.history.would(deed)
+            for action in actions:
+                self.history.would(action)
         except CannotStep as error:
             return str(error)
         return None
@@ -165,24 +175,24 @@ class Session:
         """Return the core actions for a line, or [] if refused. Raises BadInput if invalid."""
         if self.refusal(line) is not None:
             return []
-        return [deed for deed in self._deeds(parse(line)) if isinstance(deed, Action)]
+        return [action for action in self._resolve(parse(line)) if isinstance(action, Action)]
 
     def verdicts(self) -> dict[str, Word]:
         """Return the verdict of each property on the run so far."""
-        return at_once(self.judging())
+        return run_to_end(self.judging())
 
-    def judging(self) -> Slowly[dict[str, Word]]:
+    def judging(self) -> Incremental[dict[str, Word]]:
         """Compute the verdicts incrementally, so that the screen stays responsive.
 
         Do not resume the generator after the session has moved.
         """
-        if self._judged is None or self._judged[0] is not self.state:
+        if self._verdicts is None or self._verdicts[0] is not self.state:
             workload = []
             with suppress(BadInput):  # a script runs even if the workload does not fit its set-up
                 workload = self.protocol.workload(self.nodes)
             words = yield from verdicts(self.history, self.properties, workload)
-            self._judged = self.state, words
-        return dict(self._judged[1])
+            self._verdicts = self.state, words
+        return dict(self._verdicts[1])
 
     def outside(self) -> list[str]:
         """Return the assumptions that the run has violated, each once, in order."""
@@ -194,7 +204,7 @@ class Session:
         if result is None:
             return None
         step = self.state.step
-        return tell(self.history.at(step - 1), self.history.deed(step), result)
+        return step_record(self.history.at(step - 1), self.history.action(step), result)
 
     def past(self, steps: range | None = None) -> Iterator[StepRecord]:
         """Yield the records of these steps of the current branch; by default, all so far."""
@@ -203,10 +213,10 @@ class Session:
             return
         before = self.history.at(steps[0] - 1)
         for step, result in self.history.skim(steps[0], steps[-1]):
-            yield tell(before, self.history.deed(step), result)
+            yield step_record(before, self.history.action(step), result)
             before = result.state
 
-    def _carry_out(self, command: c.Command) -> None:
+    def _execute(self, command: c.Command) -> None:
         match command:
             case c.MessageCommand(verb, which):
                 self._on_messages(verb, which)
@@ -229,10 +239,10 @@ class Session:
                     raise BadInput(f"{name} already names a step or branch; try at_{name}")
                 self.history.bookmark(name)
             case _:
-                for deed in self._deeds(command):
-                    self.history.do(deed)
+                for action in self._resolve(command):
+                    self.history.do(action)
 
-    def _deeds(self, command: c.Command) -> Iterable[SessionAction]:
+    def _resolve(self, command: c.Command) -> Iterable[SessionAction]:
         state = self.state
         match command:
             case c.EditCommand():
@@ -309,7 +319,7 @@ class Session:
         """Check whether a crash of this node can still interrupt the last step."""
         last = self.history.again()
         ran = last is not None and any(h.pid == pid for h in last.step.node_steps)
-        return ran and not isinstance(self.history.deed(self.state.step), CrashInStep)
+        return ran and not isinstance(self.history.action(self.state.step), CrashInStep)
 
     def _replay(self, name: str, to: str) -> ReplayMessage:
         """Find a past message by its id, and return the action that replays it."""
@@ -352,15 +362,15 @@ class Session:
 
     def run(self, schedule: Schedule, steps: int) -> int:
         """Run a schedule for up to `steps` steps, and return the number taken."""
-        self._led = None
-        with uninterrupted():
+        self._last_run = None
+        with gc_paused():
             done = 0
             if isinstance(schedule, FairSchedule | RandomSchedule) and steps > LAST:
                 done = self.history.run(schedule, steps - LAST)
-            while done < steps and (deed := schedule.next(self.state)) is not None:
-                self.history.do(deed)
+            while done < steps and (action := schedule.next(self.state)) is not None:
+                self.history.do(action)
                 done += 1
-        self._led = schedule, self.state
+        self._last_run = schedule, self.state
         return done
 
     def schedule(self, run: c.RunCommand) -> Schedule:
@@ -378,7 +388,7 @@ class Session:
 
     def _resumed(self, new: FairSchedule | LiveSchedule) -> Schedule:
         """Prefer an equivalent schedule that led here: a new one scans all messages in flight."""
-        old, state = self._led or (new, None)
+        old, state = self._last_run or (new, None)
         same = isinstance(old, type(new)) and old.seed == new.seed
         return old if same and state is self.state else new
 
@@ -397,9 +407,9 @@ class Session:
             for action in actions:
                 self.history.do(self._session_action(action))
             return
-        self._believe_the_truth()
+        self._correct_oracles()
         mark, fair = self.history.mark(), FairRun(self.reached, self.seed)
-        self.run(fair, PATIENCE)
+        self.run(fair, FAIR_STEPS)
         if fair.storm:
             self.history.roll_back(mark)
             self.settle()
@@ -416,27 +426,27 @@ class Session:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
         steady = Steady()
         live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
-        self.run(live, LIVE if self.world.tampered else PATIENCE)
-        self._led = None  # `run live` must not resume a schedule that stops at the goals
+        self.run(live, LIVE_STEPS if self.world.tampered else FAIR_STEPS)
+        self._last_run = None  # `run live` must not resume a schedule that stops at the goals
 
     def reached(self, state: State) -> bool:
         """Check whether all goals are reached in this state."""
         return all(p.name in state.goals for p in self.properties if p.kind == "eventually")
 
-    def _believe_the_truth(self) -> None:
+    def _correct_oracles(self) -> None:
         """Correct the oracles' reports, and repeat if a node crashes while handling one."""
         down = None
         while down != self.world.down:
             down = self.world.down
             self._choose()
-            for belief in corrections(self.world):
-                if belief.pid not in self.world.down:
-                    self.history.do(belief)
+            for report in corrections(self.world):
+                if report.pid not in self.world.down:
+                    self.history.do(report)
                     self._choose()
 
     def _choose(self) -> None:
         """Resolve pending choices, because a node with one handles no other event."""
-        for _ in range(PATIENCE):
+        for _ in range(FAIR_STEPS):
             if not self.world.choosing:
                 return
             self.run(FairSchedule(self.seed), 1)

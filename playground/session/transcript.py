@@ -37,6 +37,6 @@ def entry(history: History, command: c.Command) -> Entry:
         flight = history.at(history.step - 1).flight(command.which.id)
         message = flight.envelope if flight else None
     elif isinstance(command, c.ReplayCommand):
-        action = history.deed(history.step)
+        action = history.action(history.step)
         message = action.envelope if isinstance(action, ReplayMessage) else None
     return Entry(command, Position.of(history), message)

@@ -95,9 +95,9 @@ SessionAction = (
 )
 
 
-def is_choice(deed: SessionAction) -> bool:
+def is_choice(action: SessionAction) -> bool:
     """Check whether an action resolves a node's choice."""
-    return isinstance(deed, Fire) and isinstance(deed.timer.bare, Choice)
+    return isinstance(action, Fire) and isinstance(action.timer.bare, Choice)
 
 
 class Transition(Record):
@@ -129,10 +129,10 @@ def start(world: World, monitor: Monitor, node_steps: Iterable[NodeStep] = ()) -
     return replace(state, goals=goals, broken=tuple(broken))
 
 
-def advance(state: State, deed: Any, monitor: Monitor) -> Transition:
+def advance(state: State, requested: Any, monitor: Monitor) -> Transition:
     """Apply an action and return the transition. Raises NotEnabled or HandlerFailed."""
     flight: InFlightMessage | None = None
-    match deed:
+    match requested:
         case MessageAction("deliver" | "drop" | "duplicate" as verb, key):
             flight = _flight(state, key)
             if verb == "deliver" and flight.held:
@@ -149,11 +149,11 @@ def advance(state: State, deed: Any, monitor: Monitor) -> Transition:
         case ReplayMessage(_, envelope, to):
             action = Replay(envelope) if to is None else Forge(envelope)
         case _:
-            action = deed
+            action = requested
     step = perform(state.world, action)
-    after = _follow(state, deed, action, flight, step)
+    after = _follow(state, requested, action, flight, step)
     after = _keep_time(state, action, step, after)
-    after = judge(after, monitor.next(state.world, step))
+    after = record_verdicts(after, monitor.next(state.world, step))
     found = breaches(state.world, action, step)
     if found:
         news = tuple(Outside(after.step, breach) for breach in found)
@@ -187,10 +187,10 @@ def _flight(state: State, key: int) -> InFlightMessage:
 
 
 def _follow(
-    state: State, deed: Any, action: Action, flight: InFlightMessage | None, step: Step
+    state: State, requested: Any, action: Action, flight: InFlightMessage | None, step: Step
 ) -> State:
     """Update message ids, origins, requests and costs after a step."""
-    flights, base = state.flights, NOWHERE
+    flights, base = state.flights, ZERO_DEPTH
     if flight is not None and not isinstance(action, Duplicate):
         flights, base = flights.delete(flight.key), Depth(flight.depth, flight.writes)
     after = replace(state, world=step.world, step=state.step + 1, flights=flights)
@@ -201,8 +201,8 @@ def _follow(
             after = _launch_copy(after, flight, f"copy of {flight.name}")
         case Edit() if flight is not None:
             after = _launch(after, step.sent[0], base, f"edited from {flight.name}")
-        case Replay() | Forge() if isinstance(deed, ReplayMessage):
-            after = _launch(after, step.sent[0], Depth(1, 0), f"replay of m{deed.number}")
+        case Replay() | Forge() if isinstance(requested, ReplayMessage):
+            after = _launch(after, step.sent[0], Depth(1, 0), f"replay of m{requested.number}")
         case Forge():
             after = _launch(after, step.sent[0], Depth(1, 0), "forged")
         case Ask(pid, asked) if not isinstance(asked, Oracle):  # an oracle report is not a request
@@ -241,7 +241,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
     decisions, latest, rules = state.decisions, state.latest, state.world.rules
     for node_step in step.node_steps:
         pid = node_step.pid
-        own = depths.get(pid, NOWHERE)
+        own = depths.get(pid, ZERO_DEPTH)
         delays, written = max(own.delays, base.delays), max(own.writes, base.writes)
         for effect in node_step.effects:
             if isinstance(effect, Send):
@@ -290,7 +290,7 @@ def _react(state: State, base: Depth, step: Step, swallowed: list[Envelope]) -> 
     )
 
 
-NOWHERE = Depth()
+ZERO_DEPTH = Depth()
 
 
 def _launch(state: State, envelope: Envelope, depth: Depth, origin: str) -> State:
@@ -328,18 +328,18 @@ def _forget_lost(state: State, lost: tuple[Envelope, ...]) -> tuple[State, list[
     return replace(state, flights=flights), gone
 
 
-def judge(state: State, verdicts: Iterable[tuple[Property, Verdict]]) -> State:
+def record_verdicts(state: State, verdicts: Iterable[tuple[Property, Verdict]]) -> State:
     """Record the properties that the last step violated and the goals that it reached."""
     for p, verdict in verdicts:
         if p.kind == "eventually":
-            state = _judge_goal(state, p, bool(verdict))
+            state = _record_goal(state, p, bool(verdict))
         elif not verdict and all(b.property != p.name for b in state.broken):
             news = BrokenProperty(state.step, p.name, p.why(verdict))
             state = replace(state, broken=(*state.broken, news))
     return state
 
 
-def _judge_goal(state: State, p: Property, holds: bool) -> State:
+def _record_goal(state: State, p: Property, holds: bool) -> State:
     since = state.goals.get(p.name)
     if holds and since is None:
         return replace(state, goals=state.goals.set(p.name, state.step))

@@ -33,10 +33,10 @@ from playground.session.transitions import MessageAction, SessionAction, advance
 
 Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
-PATIENCE = 5_000
+FAIR_STEPS = 5_000
 """The length of the fair run that is tried before a goal is called open."""
 
-LIVE = 1_000
+LIVE_STEPS = 1_000
 """The length of the live run that is tried when the fair run is inconclusive."""
 
 STORM = 20
@@ -54,15 +54,15 @@ IN_FLIGHT = 50_000
 
 T = TypeVar("T")
 
-Slowly = Generator[None, None, T]
+Incremental = Generator[None, None, T]
 """A long computation that yields often, so that other work can run in between."""
 
 
-def at_once(slowly: Generator[object, None, T]) -> T:
+def run_to_end(computation: Generator[object, None, T]) -> T:
     """Run an incremental computation to its end and return its result."""
     while True:
         try:
-            next(slowly)
+            next(computation)
         except StopIteration as stop:
             found: T = stop.value
             return found
@@ -70,7 +70,7 @@ def at_once(slowly: Generator[object, None, T]) -> T:
 
 def verdicts(
     history: History, properties: tuple[Property, ...], workload: Sequence[protocol.Ask] = ()
-) -> Slowly[dict[str, Word]]:
+) -> Incremental[dict[str, Word]]:
     """Compute the verdict of each property on the run so far."""
     state = history.state
     broken = {b.property for b in state.broken}
@@ -79,7 +79,7 @@ def verdicts(
     if not state.step:  # there has been no input yet
         return {p.name: "violated" if p.name in broken else _first(p, state) for p in properties}
     future = (yield from look_ahead(state, properties)) if unreached else None
-    circled = yield from goes_round(
+    livelocked = yield from livelocked_goals(
         history, {p.name for p in unreached}, future.goals if future else ()
     )
     waiting: set[str] = set()
@@ -99,17 +99,17 @@ def verdicts(
             words[p.name] = "open"
         else:
             assert future is not None
-            words[p.name] = future.word(p, p.name in circled)
+            words[p.name] = future.word(p, p.name in livelocked)
     return words
 
 
 def _reached_with_inputs(
     state: State, goals: tuple[Property, ...], requests: list[Ask]
-) -> Slowly[set[str]]:
+) -> Incremental[set[str]]:
     """Return the goals that a stalled fair run reaches after these requests and all owed inputs."""
     monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
     reached: set[str] = set()
-    last = state.step + PATIENCE
+    last = state.step + FAIR_STEPS
     while reached < names and state.step < last and (asks := requests or owed(state.world)):
         try:
             for ask in asks:
@@ -193,17 +193,17 @@ class FairRun:
     def next(self, state: State) -> SessionAction | None:
         if self._discards is None:
             self._discards = state.discards
-        deed = self._fair.next(state)
-        if deed is None:
+        action = self._fair.next(state)
+        if action is None:
             self.period = 0
-        elif is_choice(deed):  # the next choice may differ, so this is not a cycle
+        elif is_choice(action):  # the next choice may differ, so this is not a cycle
             self._seen.clear()
-        elif isinstance(deed, Fire | Tick | Elapse):
+        elif isinstance(action, Fire | Tick | Elapse):
             failing = state.discards - self._discards >= DISCARDS
-            if self._enough(state) or self._repeats(state, deed) or failing:
+            if self._enough(state) or self._repeats(state, action) or failing:
                 return None
-            self._fired.add(deed)
-        return deed
+            self._fired.add(action)
+        return action
 
     def _repeats(self, state: State, timer: Fire | Tick | Elapse) -> bool:
         if self._fired and timer not in self._fired:  # the round is not over yet
@@ -234,16 +234,16 @@ class Future(NamedTuple):
     def goals(self) -> Mapping[str, int]:
         return self.state.goals
 
-    def word(self, p: Property, circle: bool) -> Word:
+    def word(self, p: Property, cycle: bool) -> Word:
         """Return the verdict of an unreached goal, given whether the run so far has a cycle."""
         if p.name not in self.goals and self.period in (0, 1):
             return "blocked"
-        if circle or (p.name not in self.goals and self.period is not None):
+        if cycle or (p.name not in self.goals and self.period is not None):
             return "livelock"
         return "open"
 
 
-def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]:
+def look_ahead(state: State, properties: tuple[Property, ...]) -> Incremental[Future]:
     """Continue fairly from a state, releasing held messages but keeping crashes and partitions.
 
     Stop once all goals are reached, because a protocol whose logs keep growing never repeats a
@@ -256,34 +256,34 @@ def look_ahead(state: State, properties: tuple[Property, ...]) -> Slowly[Future]
         if flight.held:
             state = advance(state, MessageAction("release", flight.key), monitor).state
     run = FairRun(lambda state: names <= set(state.goals))
-    end = yield from _follow(run, state, monitor, PATIENCE)
+    end = yield from _follow(run, state, monitor, FAIR_STEPS)
     if run.storm or (end.clock.hinted and (run.period or 0) > 1):
         # The fair run kept deposing healthy leaders, which says nothing about the protocol.
         # Terms are compared by rank, because an isolated candidate raises its own forever.
         steady = Steady(lambda world: canonical(world)[0])
         live = LiveSchedule(properties, enough=lambda s: names <= set(s.goals) or steady(s))
-        end = yield from _follow(live, state, monitor, LIVE)
+        end = yield from _follow(live, state, monitor, LIVE_STEPS)
         return Future(1 if steady(end) else run.period, end)
     return Future(run.period, end)
 
 
-def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Slowly[State]:
+def _follow(schedule: Schedule, state: State, monitor: Monitor, steps: int) -> Incremental[State]:
     """Return the state after up to `steps` steps of a schedule."""
     for _ in range(steps):
         yield
-        deed = schedule.next(state)
-        if deed is None:
+        action = schedule.next(state)
+        if action is None:
             break
         try:
-            state = advance(state, deed, monitor).state
+            state = advance(state, action, monitor).state
         except CannotStep:  # a bug in a handler; it is reported if the real run gets there
             break
     return state
 
 
-def goes_round(
+def livelocked_goals(
     history: History, goals: set[str], reachable: Iterable[str] = ()
-) -> Slowly[set[str]]:
+) -> Incremental[set[str]]:
     """Return the goals that have not been reached since the run completed a cycle without them.
 
     A cycle is a state that recurs while only the schedule and the users act. A cycle that changes
@@ -298,25 +298,25 @@ def goes_round(
     seen = {last: (first, world)}
     rounds = history.state.world.rules.model.timing == "rounds"
     reached: dict[str, int] = {}  # the last step at which each goal held
-    circled: set[str] = set()
+    livelocked: set[str] = set()
     changed = first  # the last step that changed a node
     for step, state in _states(history, first + 1):
         yield
         reached |= dict.fromkeys(state.goals, step)
-        circled -= set(state.goals)
+        livelocked -= set(state.goals)
         changed, world = step if state.world.nodes != world.nodes else changed, state.world
-        if not _natural(history.deed(step)):  # a fault or a choice breaks the cycle
+        if not _natural(history.action(step)):  # a fault or a choice breaks the cycle
             seen.clear()
-            circled.clear()
-        if rounds and not isinstance(history.deed(step), Tick):  # compare only the ends of rounds
+            livelocked.clear()
+        if rounds and not isinstance(history.action(step), Tick):  # compare only the ends of rounds
             continue
         form = canonical(state.world)
         if form != last and form in seen and not overtaking(seen[form][1], state.world):
             missed = goals if seen[form][0] < changed else goals.difference(reachable)
-            circled |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
+            livelocked |= {g for g in missed if reached.get(g, -1) < seen[form][0]}
         seen[form] = step, state.world
         last = form
-    return circled
+    return livelocked
 
 
 def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
@@ -330,10 +330,10 @@ def _states(history: History, first: int) -> Iterator[tuple[int, State]]:
         yield step, history.at(step)
 
 
-def _natural(deed: SessionAction) -> bool:
+def _natural(action: SessionAction) -> bool:
     """Check whether an action is ordinary progress, rather than a fault or a random choice."""
-    if is_choice(deed):
+    if is_choice(action):
         return False
-    if isinstance(deed, MessageAction):
-        return deed.verb not in ("drop", "duplicate")
-    return isinstance(deed, Fire | Tick | Elapse | Ask)
+    if isinstance(action, MessageAction):
+        return action.verb not in ("drop", "duplicate")
+    return isinstance(action, Fire | Tick | Elapse | Ask)

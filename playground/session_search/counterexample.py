@@ -50,7 +50,7 @@ def lines(session: Session, steps: range) -> list[str]:
     return script(session)[steps.start - 1 : steps.stop - 1]
 
 
-def told(session: Session, steps: range) -> list[str]:
+def narration(session: Session, steps: range) -> list[str]:
     """Return one sentence of narration for each of these steps."""
     return [narrate(event) for event in session.past(steps)]
 
@@ -61,7 +61,7 @@ def scenario(session: Session, steps: range, title: str, lesson: str) -> Scenari
     done = script(session)
     before = done[: steps.start - 1]
     whole.step = [ScenarioStep(do=before)] if before else []
-    for line, say in zip(done[steps.start - 1 :], told(session, steps), strict=True):
+    for line, say in zip(done[steps.start - 1 :], narration(session, steps), strict=True):
         whole.step.append(ScenarioStep(say=say, do=[line]))
     return whole
 
@@ -73,7 +73,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
     world = session.world
     cut: dict[Pid, int] = {}
     for action in actions:
-        fused = set(world.crash_points)
+        armed = set(world.crash_points)
         world = core_step(world, action)
         if isinstance(action, Crash) and action.after is not None:
             cut[action.pid] = action.after
@@ -82,7 +82,7 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
             flight = _flight(session, action.envelope)
             if flight.held:
                 yield f"release {flight.name}"
-        crashing = [pid for pid in cut if pid in fused and pid not in world.crash_points]
+        crashing = [pid for pid in cut if pid in armed and pid not in world.crash_points]
         # Only one node can interrupt a step retroactively. In a tick, the others are armed first.
         crashing.sort(key=session.just_ran)
         for pid in crashing[:-1]:

@@ -8,7 +8,7 @@ from playground.catalog.scenario import Scenario
 from playground.core import Action
 from playground.search.errors import Raised
 from playground.session.session import Session
-from playground.session_search.counterexample import follow, lines, scenario, spelled, told
+from playground.session_search.counterexample import follow, lines, narration, scenario, spelled
 from playground.text.errors import BadInput
 
 
@@ -27,7 +27,7 @@ class FailingRun(BadInput):
         steps = follow(session, actions[:-1])
         last = spelled(session, actions[-1])
         self.trace = (*lines(session, steps), last)
-        self.sentences = tuple(told(session, steps))
+        self.sentences = tuple(narration(session, steps))
         self.lesson: Scenario = scenario(
             session, steps, f"How {session.protocol.name} fails", f"Then {last}: {raised}."
         )

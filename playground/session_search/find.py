@@ -32,7 +32,7 @@ from playground.search.valency import Valence, valency
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, promised
 from playground.session_search.cluster_search import reached, search_on
-from playground.session_search.counterexample import follow, lines, scenario, told
+from playground.session_search.counterexample import follow, lines, narration, scenario
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.search_options import SearchOptions
 from playground.session_search.second_pass import in_two_passes
@@ -43,7 +43,7 @@ from playground.values import replace as replace_record
 VALENCE_BOUNDS = Bounds(states=200_000)
 """The bounds of a valence search: about half a second for Paxos with two leaders."""
 
-LYING_BOUNDS = Bounds(states=10_000)
+BYZANTINE_BOUNDS = Bounds(states=10_000)
 """Tighter bounds for runs with Byzantine nodes, whose states are large and rarely exhausted."""
 
 
@@ -144,9 +144,9 @@ def _given_up(broken: Violation) -> dict[str, Any]:
     return {"property": p.name, "label": p.label, "why": broken.why(), "steps": len(broken.trace)}
 
 
-def hunt(
+def find_violation(
     session: Session,
-    quarry: SearchOptions = SearchOptions(),
+    options: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
     """Search from the current state for a safety violation and, for named goals, for a dead end or
@@ -159,25 +159,25 @@ def hunt(
     exception in a property, and FailingRun for an exception in a handler.
     """
     _refuse_programs(session)
-    properties = _properties(session, quarry)
-    if quarry.properties and all(p.kind == "eventually" for p in properties):
-        _refuse_for_goals(quarry)
-    named, model = bool(quarry.properties), session.world.rules.model
-    with _driver(session, properties, quarry, progress) as driver:
+    properties = _properties(session, options)
+    if options.properties and all(p.kind == "eventually" for p in properties):
+        _refuse_for_goals(options)
+    named, model = bool(options.properties), session.world.rules.model
+    with _driver(session, properties, options, progress) as driver:
         found = in_two_passes(
             session,
             driver,
             lambda d: d.verify(properties, named, lambda p: named or promised(model, p)),
         )
-    forging, behaviour = bool(quarry.forgeries != 0 or quarry.corrupt), found.result.behaviour
+    forging, behaviour = bool(options.forgeries != 0 or options.corrupt), found.result.behaviour
     unforged = never_forged(behaviour) if forging and behaviour else ()
     return replace(_outcome(session, found), unforged=unforged, forging=forging)
 
 
-def way_to(
+def path_to(
     session: Session,
     goal: Property,
-    quarry: SearchOptions = SearchOptions(),
+    options: SearchOptions = SearchOptions(),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
     """Search for the shortest path to a state in which `goal` holds. If a complete search finds
@@ -191,7 +191,7 @@ def way_to(
         sees=goal.sees,
         doc=f"{goal.name} is reached",
     )
-    with _driver(session, (never,), quarry, progress) as driver:
+    with _driver(session, (never,), options, progress) as driver:
         found = in_two_passes(session, driver, lambda d: d.safety((never,)))
     return _outcome(session, found)
 
@@ -208,7 +208,7 @@ def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
     if session.world.corrupt and known:
         extra += map(Forge, forgeable(session))
     try:
-        bounds = LYING_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
+        bounds = BYZANTINE_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
         world = (
             replace_record(session.world, tampered=True)
             if Forge in map(type, extra)
@@ -225,37 +225,37 @@ def _refuse_programs(session: Session) -> None:
         raise BadInput("a program is too slow for an exhaustive search; use fuzz")
 
 
-def _properties(session: Session, quarry: SearchOptions) -> tuple[Property, ...]:
-    if not quarry.properties:
+def _properties(session: Session, options: SearchOptions) -> tuple[Property, ...]:
+    if not options.properties:
         return session.properties
-    return tuple(session.protocol.property(name) for name in quarry.properties)
+    return tuple(session.protocol.property(name) for name in options.properties)
 
 
 @contextmanager
 def _driver(
     session: Session,
     properties: tuple[Property, ...],
-    quarry: SearchOptions,
+    options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> Iterator[Driver]:
     for name in ("symmetry", "fast"):  # both apply only to a set of visited states
-        if quarry.walks and getattr(quarry, name):
+        if options.walks and getattr(options, name):
             raise BadInput(f"{name} can't be combined with random walks; leave it out")
 
     @cache
     def start(traitors: tuple[Corrupt, ...]) -> Start:
-        first = (*quarry.first, *traitors)
+        first = (*options.first, *traitors)
         world, node_steps = _begun(session, properties, first)
-        return Start(world, _faults(session, quarry, traitors), first, node_steps)
+        return Start(world, _faults(session, options, traitors), first, node_steps)
 
     with (
-        reached(quarry.cluster, quarry.symmetry, quarry.fast) as cluster,
-        in_a_sentence(session, ()),
+        reached(options.cluster, options.symmetry, options.fast) as cluster,
+        as_bad_input(session, ()),
     ):
         yield Driver(
-            lambda: map(start, choices(session, quarry.corrupt)), quarry.bounds, progress,
-            exact=quarry.exact, copies=quarry.duplicates is None, symmetry=quarry.symmetry,
-            fast=quarry.fast, walks=quarry.walks, seed=quarry.seed,
+            lambda: map(start, choices(session, options.corrupt)), options.bounds, progress,
+            exact=options.exact, copies=options.duplicates is None, symmetry=options.symmetry,
+            fast=options.fast, walks=options.walks, seed=options.seed,
             distribute=partial(search_on, cluster, session.protocol) if cluster else None,
             workers=len(cluster.workers) if cluster else 0,
         )  # fmt: skip
@@ -268,16 +268,16 @@ def _outcome(session: Session, found: Finding) -> SearchOutcome:
     return _followed(session, result, result.violation, (*prefix, *result.violation.trace))
 
 
-def shorter(quarry: SearchOptions, spent: float) -> SearchOptions:
+def shorter(options: SearchOptions, spent: float) -> SearchOptions:
     """Return the options with `spent` seconds deducted from the time limit."""
-    seconds = quarry.bounds.seconds
+    seconds = options.bounds.seconds
     if seconds is None:
-        return quarry
-    return replace(quarry, bounds=replace(quarry.bounds, seconds=max(0.0, seconds - spent)))
+        return options
+    return replace(options, bounds=replace(options.bounds, seconds=max(0.0, seconds - spent)))
 
 
 @contextmanager
-def in_a_sentence(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
+def as_bad_input(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
     """Convert the errors of a search to BadInput or FailingRun."""
     try:
         yield
@@ -311,11 +311,11 @@ def _observing(world: World, properties: Iterable[Property]) -> World:
     return replace_record(world, rules=rules, ghosts=(*world.ghosts, *(o.none for o in new)))
 
 
-def _refuse_for_goals(quarry: SearchOptions) -> None:
-    if quarry.cluster:
+def _refuse_for_goals(options: SearchOptions) -> None:
+    if options.cluster:
         raise BadInput("goals can't be searched on a cluster; leave out the cluster")
     for name in ("walks", "symmetry", "fast"):  # these do not build the full state graph
-        if getattr(quarry, name):
+        if getattr(options, name):
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 
 
@@ -333,7 +333,7 @@ def _followed(
         result,
         actions,
         tuple(lines(session, steps)),
-        tuple(told(session, steps)),
+        tuple(narration(session, steps)),
         outside,
         blamed[0] if blamed else Blame(False, outside),
     )
@@ -341,25 +341,25 @@ def _followed(
     return found
 
 
-def _faults(session: Session, quarry: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
+def _faults(session: Session, options: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
     corrupt = {traitor.pid for traitor in traitors}
     # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
-    loyal = quarry.corrupt and not (corrupt or session.world.corrupt)
-    forgeries = 0 if loyal else quarry.forgeries
-    recoveries, time = quarry.recoveries, session.world.time
+    loyal = options.corrupt and not (corrupt or session.world.corrupt)
+    forgeries = 0 if loyal else options.forgeries
+    recoveries, time = options.recoveries, session.world.time
     if recoveries is None:
-        recoveries = total(quarry.crashes) if session.world.rules.model.recovery else 0
-    until = None if time is None or quarry.horizon is None else time.now + quarry.horizon
+        recoveries = total(options.crashes) if session.world.rules.model.recovery else 0
+    until = None if time is None or options.horizon is None else time.now + options.horizon
     return Faults(
-        drops=quarry.drops,
-        duplicates=quarry.duplicates or 0,
-        crashes=quarry.crashes,
+        drops=options.drops,
+        duplicates=options.duplicates or 0,
+        crashes=options.crashes,
         recoveries=recoveries,
-        timers=quarry.timers if time is None else None,  # with clocks, the horizon bounds timers
-        extra=tuple(ask for ask in quarry.asks if ask.pid not in corrupt),
+        timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
+        extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
         forgeries=forgeries,
         forgeable=forgeable(session, traitors) if forgeries != 0 else (),
-        drifts=quarry.drifts,
+        drifts=options.drifts,
         until=until,
-        grain=quarry.grain,
+        grain=options.grain,
     )

@@ -39,40 +39,42 @@ MOST = 60
 DEEPEST = 4
 """The maximum depth at which a part of a message is changed."""
 
-STRANGE = "Z"
+UNUSED_TEXT = "Z"
 """A string that honest nodes are not expected to send."""
 
 
-def forged(session: Session, liars: Collection[Pid]) -> Iterator[Envelope]:
+def forged(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
     """Yield forgeries from these Byzantine nodes or, without any, from an external attacker."""
-    nodes, seen = session.world.nodes, list(_said(session))
-    lies = Lies([e.message for e in seen], nodes, sorted(liars), _words(session))
+    nodes, seen = session.world.nodes, list(_honest_messages(session))
+    candidates = Candidates([e.message for e in seen], nodes, sorted(corrupt), _words(session))
     keyed = dict.fromkeys(e for e in seen if one_of_many(nodes[e.dst], e.path))
     covered = {type(e.message) for e in keyed} - {type(e.message) for e in seen if e not in keyed}
     kinds = dict.fromkeys(k for node in nodes.values() for k in _taken(node) if k not in covered)
     for kind in kinds:
         usual = {e.src for e in seen if type(e.message) is kind}
-        messages = list(lies.messages(kind))
-        for src in naturally(liars or usual or nodes):
+        messages = list(candidates.messages(kind))
+        for src in naturally(corrupt or usual or nodes):
             for dst, node in nodes.items():
-                if dst != src and dst not in liars and kind in _taken(node):
+                if dst != src and dst not in corrupt and kind in _taken(node):
                     made = (Envelope(src, dst, message) for message in messages)
                     yield from (e for e in made if not session.world.rules.accesses(e))
-    inner = dict.fromkeys(_in_instances(keyed, liars, lies))
+    inner = dict.fromkeys(_in_instances(keyed, corrupt, candidates))
     yield from (e for e in inner if not session.world.rules.accesses(e))
 
 
 def _in_instances(
-    seen: Collection[Envelope], liars: Collection[Pid], lies: Lies
+    seen: Collection[Envelope], corrupt: Collection[Pid], candidates: Candidates
 ) -> Iterator[Envelope]:
     """Yield forgeries for keyed layers, such as slots. Each instance gets variants of what the
     Byzantine node sends to it or, if that has no such kind, of what others send.
     """
     usual = {(e.src, e.dst, e.path, type(e.message)) for e in seen}
-    for e in (e for e in seen if e.dst not in liars):
-        for src in naturally(liars or [e.src]):
+    for e in (e for e in seen if e.dst not in corrupt):
+        for src in naturally(corrupt or [e.src]):
             if src == e.src or (src, e.dst, e.path, type(e.message)) not in usual:
-                yield from (Envelope(src, e.dst, m, path=e.path) for m in lies.variants(e.message))
+                yield from (
+                    Envelope(src, e.dst, m, path=e.path) for m in candidates.variants(e.message)
+                )
 
 
 def _words(session: Session) -> list[tuple[Any, ...]]:
@@ -85,7 +87,7 @@ def _taken(node: Role) -> list[type[Message]]:
     return [e for _, part in stack(node) for e in part.handlers if issubclass(e, Message)]
 
 
-def _said(session: Session) -> Iterator[Envelope]:
+def _honest_messages(session: Session) -> Iterator[Envelope]:
     """Yield the messages of honest nodes, in a failure-free run and in a run with contention."""
     for crowd in ((), tuple(session.world.nodes)):
         run = Session(session.protocol, session.setup, session.world.rules.model)
@@ -124,19 +126,19 @@ class UntypedField(NamedTuple):
     name: str
 
 
-class Lies:
+class Candidates:
     """Generates candidate values for each type: observed ones first, then new ones."""
 
     def __init__(
         self,
-        said: Iterable[Message],
+        observed: Iterable[Message],
         pids: Iterable[Pid],
-        liars: Collection[Pid],
+        corrupt: Collection[Pid],
         words: Iterable[tuple[Any, ...]],
     ) -> None:
-        self._pids, self._liars, self._words = tuple(pids), liars, tuple(words)
+        self._pids, self._corrupt, self._words = tuple(pids), corrupt, tuple(words)
         self._seen: dict[Any, dict[Any, None]] = {}
-        for message in said:
+        for message in observed:
             self._note(type(message), message)
 
     def messages(self, kind: type[Message]) -> list[Message]:
@@ -196,15 +198,15 @@ class Lies:
         if kind in (int, Fraction):
             return [kind(1 + max((v for v in self._seen.get(kind, ())), default=0))]
         if Signed in (kind, origin):
-            said = self.values(args[0] if args else Any, depth - 1)
-            return [Signed(body, liar) for liar in self._liars for body in said]
+            observed = self.values(args[0] if args else Any, depth - 1)
+            return [Signed(body, sender) for sender in self._corrupt for body in observed]
         if isinstance(kind, type) and issubclass(kind, Enum):
             return list(kind)
         if has_fields(kind) and kind not in self._seen:
             return self._made(kind, depth)
         simple: dict[Any, tuple[Any, ...]] = {
-            bool: (False, True), str: (STRANGE,), NoneType: (None,), None: (None,), Map: (Map(),),
-            frozenset: (frozenset(),), tuple: ((),) if Ellipsis in args else (),
+            bool: (False, True), str: (UNUSED_TEXT,), NoneType: (None,), None: (None,),
+            Map: (Map(),), frozenset: (frozenset(),), tuple: ((),) if Ellipsis in args else (),
         }  # fmt: skip
         return simple.get(origin or kind, ())
 

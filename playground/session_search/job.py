@@ -25,7 +25,7 @@ from playground.session.session import Session
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.find import valence as find_valence
 from playground.session_search.fuzz.screen import fuzz_report
-from playground.session_search.search_report import SearchReport, answer, troubled, valence
+from playground.session_search.search_report import SearchReport, answer, exception_report, valence
 from playground.session_search.search_request import pursue, read
 from playground.session_search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.text.errors import BadInput
@@ -81,17 +81,17 @@ class Searcher:
             session, asks = self._begin(request.moment)
             if not request.line:
                 return SearchUpdate("valence", valence(find_valence(session, asks)))
-            aim = read(session, request.line)
-            if aim.verb == "fuzz":
-                return SearchUpdate("answer", fuzz_report(session, aim, asks, progress))
-            told: SearchReport = answer(session, aim, pursue(session, aim, asks, progress))
-        except FailingRun as trouble:
-            return SearchUpdate("answer", troubled(trouble))
+            parsed = read(session, request.line)
+            if parsed.verb == "fuzz":
+                return SearchUpdate("answer", fuzz_report(session, parsed, asks, progress))
+            result: SearchReport = answer(session, parsed, pursue(session, parsed, asks, progress))
+        except FailingRun as failing:
+            return SearchUpdate("answer", exception_report(failing))
         except BadInput as error:
             return SearchUpdate("wrong", error.sentence)
         except Exception as error:  # noqa: BLE001 - the screen reports it in one sentence
             return SearchUpdate("wrong", f"the search failed: {type(error).__name__}: {error}")
-        return SearchUpdate("answer", told)
+        return SearchUpdate("answer", result)
 
     def _begin(self, moment: SessionSnapshot) -> tuple[Session, tuple[Ask, ...]]:
         name = moment.protocol
@@ -113,8 +113,8 @@ def serve() -> None:
     searcher = Searcher()
     while True:
         request = waiting.get()
-        told = searcher.answer(request, _Teller(out))
-        _say(out, told)
+        result = searcher.answer(request, _ProgressSender(out))
+        _send(out, result)
 
 
 def _listen(requests: BinaryIO, waiting: SimpleQueue[SearchTask]) -> None:
@@ -125,7 +125,7 @@ def _listen(requests: BinaryIO, waiting: SimpleQueue[SearchTask]) -> None:
     os._exit(0)
 
 
-class _Teller:
+class _ProgressSender:
     """Sends progress updates, at most one every PACE seconds."""
 
     def __init__(self, out: BinaryIO) -> None:
@@ -136,12 +136,12 @@ class _Teller:
         now = time.monotonic()
         if now >= self._next:
             self._next = now + PACE
-            _say(self._out, SearchUpdate("progress", progress))
+            _send(self._out, SearchUpdate("progress", progress))
 
 
-def _say(out: BinaryIO, told: SearchUpdate) -> None:
+def _send(out: BinaryIO, result: SearchUpdate) -> None:
     try:
-        out.write(framed(told))
+        out.write(framed(result))
         out.flush()
     except OSError:  # the parent has exited
         os._exit(0)

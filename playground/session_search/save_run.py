@@ -83,7 +83,7 @@ def is_saved_run(source: str) -> bool:
     return bool(re.match(head, source)) and "[challenge]" not in source
 
 
-def keep(found: SearchOutcome, path: Path) -> None:
+def save_counterexample(found: SearchOutcome, path: Path) -> None:
     """Save the counterexample: as a test if `path` is a .py file, or else as a scenario. Raises
     BadInput.
     """
@@ -93,8 +93,8 @@ def keep(found: SearchOutcome, path: Path) -> None:
         write(found.scenario(), path)
 
 
-def keep_trouble(trouble: FailingRun, path: Path) -> None:
+def save_failing_run(failing: FailingRun, path: Path) -> None:
     """Save the run up to a handler's exception as a scenario. Raises BadInput."""
     if path.suffix.lower() == ".py":
         raise BadInput("a run that ends in an exception can't be saved as a test; use a .toml file")
-    write(trouble.lesson, path)
+    write(failing.lesson, path)

@@ -41,35 +41,35 @@ NAMED = 16
 class SearchReport:
     """The result of a search, as text.
 
-    name     the bookmark name for the path that was found; "" if none was
-    head     a one-sentence summary
-    grounds  further sentences: the cause, the effort and the bounds
-    lines    the path in the notation
+    name       the bookmark name for the path that was found; "" if none was
+    head       a one-sentence summary
+    grounds    further sentences: the cause, the effort and the bounds
+    lines      the path in the notation
     sentences  the narration of each line
-    bug      whether a property was violated although its assumptions held
+    bug        whether a property was violated although its assumptions held
     """
 
     name: str
     head: str
     grounds: tuple[str, ...]
     lines: tuple[str, ...] = ()
-    told: tuple[str, ...] = ()
+    sentences: tuple[str, ...] = ()
     bug: bool = False
 
 
-def answer(session: Session, aim: SearchRequest, found: SearchOutcome) -> SearchReport:
+def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> SearchReport:
     broken = found.result.violation
     if broken is None:
-        return _nothing(session, aim, found)
-    piece = session.protocol.showpieces[aim.what] if aim.verb == "show" else None
+        return _nothing(session, request, found)
+    piece = session.protocol.showpieces[request.what] if request.verb == "show" else None
     led = piece is not None and bool(found.trace) and _led(session, piece, found)
     grounds = [f"{MINIMAL['long' if led else broken.minimal]}; {_effort(found.result)}."]
-    if aim.verb == "search":
+    if request.verb == "search":
         grounds[:0] = _blame(found)
         name, head = f"breaks-{broken.property.name}", _breaks(broken, len(found.trace))
     else:
         grounds[:0] = _left(found)
-        name, head = _name(aim), _reached(goal(session, aim), len(found.trace))
+        name, head = _name(request), _reached(goal(session, request), len(found.trace))
     return SearchReport(name, head, tuple(grounds), found.trace, found.sentences, found.bug)
 
 
@@ -80,12 +80,12 @@ def _led(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
     return piece.via is not None or (in_rounds and asked)
 
 
-def troubled(trouble: FailingRun) -> SearchReport:
+def exception_report(failing: FailingRun) -> SearchReport:
     """Report an exception in a handler, with the run that leads to it."""
-    *lines, last = trouble.trace
+    *lines, last = failing.trace
     grounds = (f"The exception is raised by {last}.", "A shortest run that leads to it.")
     return SearchReport(
-        "raises", f"{trouble.sentence}.", grounds, tuple(lines), trouble.sentences, True
+        "raises", f"{failing.sentence}.", grounds, tuple(lines), failing.sentences, True
     )
 
 
@@ -99,14 +99,14 @@ def valence(found: Valence) -> str:
     return f"{values[0]}-valent" if values else "no decision"
 
 
-def underway(p: Progress) -> str:
+def progress_text(p: Progress) -> str:
     """Format the progress of a search."""
     rate = f"{p.rate / 1000:,.0f}k" if p.rate >= 10_000 else f"{p.rate:,.0f}"
     return f"{p.states:,} states · {rate}/s · depth {p.depth} · {p.frontier:,} queued"
 
 
-def _name(aim: SearchRequest) -> str:
-    return aim.what if aim.verb != "way" else "way"
+def _name(request: SearchRequest) -> str:
+    return request.what if request.verb != "way" else "way"
 
 
 def _steps(number: int) -> str:
@@ -139,15 +139,15 @@ def _left(found: SearchOutcome) -> list[str]:
     return [f"The run is outside the model: {', '.join(left)}."] if left else []
 
 
-def _nothing(session: Session, aim: SearchRequest, found: SearchOutcome) -> SearchReport:
+def _nothing(session: Session, request: SearchRequest, found: SearchOutcome) -> SearchReport:
     result = found.result
-    bounds = _scope(session, aim)
-    what = goal(session, aim).name if aim.verb != "search" else ""
-    if result.complete and aim.verb == "search":
+    bounds = _scope(session, request)
+    what = goal(session, request).name if request.verb != "search" else ""
+    if result.complete and request.verb == "search":
         head = "No violation within these bounds: all runs were explored."
     elif result.complete:
         head = f"Unreachable from here within these bounds: {what}."
-    elif aim.verb == "search":
+    elif request.verb == "search":
         head = f"No violation in the explored states: {_stopped(result)}."
     else:
         head = f"No path to {what} was found: {_stopped(result)}."
@@ -183,11 +183,11 @@ def _stopped(result: Result) -> str:
     return f"{bound}, with {result.frontier:,} states unexplored"
 
 
-def _scope(session: Session, aim: SearchRequest) -> str:
-    limits = usual(session, aim) | aim.given
+def _scope(session: Session, request: SearchRequest) -> str:
+    limits = usual(session, request) | request.given
     known = [name for name in BOUNDS if name in limits]
-    told = [n for n in known if limits[n] or (n in BUDGETS and limits[n] is None)]
-    return ", ".join(f"{name} {spelled(limits[name])}" for name in told)
+    shown = [n for n in known if limits[n] or (n in BUDGETS and limits[n] is None)]
+    return ", ".join(f"{name} {spelled(limits[name])}" for name in shown)
 
 
 @dataclass(frozen=True)
@@ -203,7 +203,7 @@ class Trail:
 
     @property
     def last(self) -> int:
-        return self.first + len(self.answer.told)
+        return self.first + len(self.answer.sentences)
 
     def at(self, session: Session) -> int | None:
         """Return how many steps of the path are done, or None if the session is off the path."""

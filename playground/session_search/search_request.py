@@ -28,7 +28,13 @@ from playground.protocol.showpieces import Showpiece
 from playground.scripts.conditions import read as read_condition
 from playground.search.result import Bounds, Progress
 from playground.session.session import Session
-from playground.session_search.find import SearchOutcome, hunt, in_a_sentence, shorter, way_to
+from playground.session_search.find import (
+    SearchOutcome,
+    as_bad_input,
+    find_violation,
+    path_to,
+    shorter,
+)
 from playground.session_search.search_options import HORIZON, SearchOptions
 from playground.text.errors import BadInput, unknown
 
@@ -88,16 +94,16 @@ def read(session: Session, line: str) -> SearchRequest:
     if verb not in VERBS:
         raise BadInput(unknown("search", verb, VERBS))
     what, given = _limits(rest.strip())
-    aim = SearchRequest(next(v for v in VERBS if v == verb), what, given)
-    _check(session, aim)
-    return aim
+    request = SearchRequest(next(v for v in VERBS if v == verb), what, given)
+    _check(session, request)
+    return request
 
 
-def usual(session: Session, aim: SearchRequest) -> Limits:
+def usual(session: Session, request: SearchRequest) -> Limits:
     """Return the default bounds: one crash if the model allows another, and recovery of crashed
     nodes. Bounds that do not apply are omitted.
     """
-    if aim.verb == "fuzz":
+    if request.verb == "fuzz":
         return Map({"time": SECONDS, "seed": 0})
     world = session.world
     model = world.rules.model
@@ -107,10 +113,10 @@ def usual(session: Session, aim: SearchRequest) -> Limits:
     found: dict[str, int | None] = {name: None for name in BOUNDS if name != "seed"}
     found |= {"crashes": crashes, "drops": 0, "copies": 0, "time": SECONDS}
     found |= {"recoveries": crashes + len(world.down) if model.recovery else 0}
-    found |= {"timers": 1 if aim.verb == "search" else None}
+    found |= {"timers": 1 if request.verb == "search" else None}
     found |= {"traitors": 0, "forgeries": 0, "drifts": 0, "horizon": int(HORIZON)}
-    if aim.verb == "show":
-        piece = session.protocol.showpieces[aim.what]
+    if request.verb == "show":
+        piece = session.protocol.showpieces[request.what]
         found |= {"crashes": left if piece.crashes is None else piece.crashes}
         found |= {"recoveries": piece.recoveries, "drops": piece.drops, "timers": piece.timers}
     del found["horizon" if world.time is None else "timers"]
@@ -121,26 +127,26 @@ def usual(session: Session, aim: SearchRequest) -> Limits:
 
 def pursue(
     session: Session,
-    aim: SearchRequest,
+    request: SearchRequest,
     asks: Sequence[Ask] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
     """Run a search request, submitting each of `asks` at most once. Raises BadInput."""
-    quarry = _quarry(session, aim, asks)
-    match aim.verb:
+    options = _options(session, request, asks)
+    match request.verb:
         case "search":
-            return hunt(session, quarry, progress)
+            return find_violation(session, options, progress)
         case "show" if session.world.rules.model.timing == "rounds":
-            return _asked_first(session, aim, quarry, progress)
+            return _asked_first(session, request, options, progress)
         case "show":
-            quarry = _by_way(session, aim, quarry, progress)
-    return way_to(session, goal(session, aim), quarry, progress)
+            options = _via_waypoint(session, request, options, progress)
+    return path_to(session, goal(session, request), options, progress)
 
 
 def _asked_first(
     session: Session,
-    aim: SearchRequest,
-    quarry: SearchOptions,
+    request: SearchRequest,
+    options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOutcome:
     """Search for a showpiece with all inputs submitted before the first round.
@@ -148,63 +154,63 @@ def _asked_first(
     Round-based protocols start from their inputs, and a path that omits or delays them may be
     shorter but shows less. Only if that fails may inputs come at any time.
     """
-    wanted, began = goal(session, aim), monotonic()
-    here = way_to(session, wanted, replace(quarry, bounds=replace(quarry.bounds, depth=0)))
+    wanted, began = goal(session, request), monotonic()
+    here = path_to(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
     if here.result.violation is not None:
         return here
-    asked = replace(quarry, first=(*quarry.first, *_heeded(session, quarry)), asks=())
-    found = way_to(session, wanted, _by_way(session, aim, asked, progress), progress)
+    asked = replace(options, first=(*options.first, *_effective_inputs(session, options)), asks=())
+    found = path_to(session, wanted, _via_waypoint(session, request, asked, progress), progress)
     if found.result.violation is not None or not found.result.complete:
         return found
-    left = shorter(quarry, monotonic() - began)
-    return way_to(session, wanted, _by_way(session, aim, left, progress), progress)
+    left = shorter(options, monotonic() - began)
+    return path_to(session, wanted, _via_waypoint(session, request, left, progress), progress)
 
 
-def _heeded(session: Session, quarry: SearchOptions) -> list[Ask]:
+def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
     """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
-    world, heeded = session.world, []
-    with in_a_sentence(session, ()):
-        for action in quarry.first:
+    world, effective = session.world, []
+    with as_bad_input(session, ()):
+        for action in options.first:
             world = step(world, action)
-        for ask in quarry.asks:
+        for ask in options.asks:
             if ask.pid not in world.corrupt | world.down:
                 before, world = world, step(world, ask)
                 if world != before:
-                    heeded.append(ask)
-    return heeded
+                    effective.append(ask)
+    return effective
 
 
-def _by_way(
+def _via_waypoint(
     session: Session,
-    aim: SearchRequest,
-    quarry: SearchOptions,
+    request: SearchRequest,
+    options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOptions:
     """Return options that start from the showpiece's waypoint (`via`). Leave them unchanged if the
     showpiece already holds or the waypoint is not found quickly.
     """
-    piece, bounds = session.protocol.showpieces[aim.what], quarry.bounds
+    piece, bounds = session.protocol.showpieces[request.what], options.bounds
     if piece.via is None:
-        return quarry
-    here = replace(quarry, bounds=replace(bounds, depth=0))
-    if way_to(session, goal(session, aim), here).result.violation is not None:
-        return quarry
-    soon = replace(quarry, bounds=replace(bounds, states=min(SOON, bounds.states or SOON)))
+        return options
+    here = replace(options, bounds=replace(bounds, depth=0))
+    if path_to(session, goal(session, request), here).result.violation is not None:
+        return options
+    soon = replace(options, bounds=replace(bounds, states=min(SOON, bounds.states or SOON)))
     before = Property(piece.via.__name__, "always", piece.via, sees=piece.sees)
-    found = way_to(session, before, soon, progress)
+    found = path_to(session, before, soon, progress)
     if found.result.violation is None:
-        return quarry
-    left = [ask for ask in quarry.asks if ask not in found.actions]
-    return replace(quarry, first=found.actions, asks=left)
+        return options
+    left = [ask for ask in options.asks if ask not in found.actions]
+    return replace(options, first=found.actions, asks=left)
 
 
-def goal(session: Session, aim: SearchRequest) -> Property:
+def goal(session: Session, request: SearchRequest) -> Property:
     """Return the target of a request as a property. Raises BadInput."""
-    if aim.verb == "reach":
-        return session.protocol.property(aim.what)
-    if aim.verb == "way":
-        return read_condition(session, aim.what).goal()
-    piece = session.protocol.showpieces[aim.what]
+    if request.verb == "reach":
+        return session.protocol.property(request.what)
+    if request.verb == "way":
+        return read_condition(session, request.what).goal()
+    piece = session.protocol.showpieces[request.what]
     return Property(piece.name, "always", piece.check, sees=piece.sees, doc=piece.about)
 
 
@@ -212,17 +218,17 @@ def goals(session: Session) -> list[str]:
     return [p.name for p in session.properties if p.kind == "eventually"]
 
 
-def _quarry(session: Session, aim: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
-    limits = usual(session, aim) | aim.given
+def _options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
+    limits = usual(session, request) | request.given
     first: list[Action] = []
-    if aim.verb == "show":
-        piece = session.protocol.showpieces[aim.what]
+    if request.verb == "show":
+        piece = session.protocol.showpieces[request.what]
         first += _first(session, piece)
         usual_asks = piece.asks or session.protocol.workload(session.nodes)
-        asks = [*asks, *(client(*each) for each in usual_asks if _hears(session, *each[:2]))]
+        asks = [*asks, *(client(*each) for each in usual_asks if _accepts(session, *each[:2]))]
     horizon = limits.get("horizon")
     return SearchOptions(
-        properties=tuple(aim.what.split()) if aim.verb == "search" else (),
+        properties=tuple(request.what.split()) if request.verb == "search" else (),
         first=first,
         asks=tuple(dict.fromkeys(asks)),
         drops=limits["drops"] or 0,
@@ -246,7 +252,7 @@ def _first(session: Session, piece: Showpiece) -> Iterator[Action]:
             yield from (a for a in session.actions(each) if step(here, a) != here)
 
 
-def _hears(session: Session, pid: Pid, asked: Input) -> bool:
+def _accepts(session: Session, pid: Pid, asked: Input) -> bool:
     node = session.world.nodes.get(pid)
     return node is not None and any(type(asked) in part.handlers for _, part in stack(node))
 
@@ -279,24 +285,24 @@ def spelled(number: int | None) -> str:
     return "any" if number is None else str(number)
 
 
-def _check(session: Session, aim: SearchRequest) -> None:
-    _check_what(session, aim)
-    known = usual(session, aim)
-    for name in aim.given:
+def _check(session: Session, request: SearchRequest) -> None:
+    _check_what(session, request)
+    known = usual(session, request)
+    for name in request.given:
         if name not in known:
             raise BadInput(unknown("bound", name, [n for n in BOUNDS if n in known]))
 
 
-def _check_what(session: Session, aim: SearchRequest) -> None:
-    match aim.verb:
+def _check_what(session: Session, request: SearchRequest) -> None:
+    match request.verb:
         case "search" | "fuzz":
-            for name in aim.what.split():
+            for name in request.what.split():
                 session.protocol.property(name)
         case "reach":
-            if aim.what not in goals(session):
-                raise BadInput(unknown("goal", aim.what, goals(session)))
+            if request.what not in goals(session):
+                raise BadInput(unknown("goal", request.what, goals(session)))
         case "show":
-            if aim.what not in session.protocol.showpieces:
-                raise BadInput(unknown("showpiece", aim.what, session.protocol.showpieces))
+            if request.what not in session.protocol.showpieces:
+                raise BadInput(unknown("showpiece", request.what, session.protocol.showpieces))
         case "way":
-            goal(session, aim)
+            goal(session, request)

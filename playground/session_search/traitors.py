@@ -70,11 +70,11 @@ def forgeable(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Env
 
 
 def unlisted(
-    session: Session, liars: Collection[Pid], listed: Iterable[Envelope]
+    session: Session, corrupt: Collection[Pid], listed: Iterable[Envelope]
 ) -> tuple[Envelope, ...]:
     """Return the derived forgeries that the protocol's own list leaves out."""
     known = set(listed)
-    return tuple(e for e in forged(session, liars) if e not in known) if offers(session) else ()
+    return tuple(e for e in forged(session, corrupt) if e not in known) if offers(session) else ()
 
 
 def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
@@ -83,16 +83,16 @@ def _offered(session: Session, offer: Callable[..., Any]) -> list[Envelope]:
     try:
         made = list(islice(offer(session.nodes), MANY + 1))
     except Exception as error:  # a user's protocol may raise anything
-        said = f"{type(error).__name__}: {error}"
-        raise BadInput(f"forgeries(nodes) of {name} raised {said}") from error
+        problem = f"{type(error).__name__}: {error}"
+        raise BadInput(f"forgeries(nodes) of {name} raised {problem}") from error
     if len(made) > MANY:
         raise BadInput(f"{name} offers more than {MANY:,} forgeries; offer a finite set of them")
     for each in made:
         match each:
             case (str(src), str(dst), Message() as message):
-                if strangers := {src, dst} - set(session.world.rules.pids):
-                    said = unknown("node", min(strangers), session.world.rules.pids)
-                    raise BadInput(f"{name} offers {each!r} as a forgery: {said}")
+                if unknown_nodes := {src, dst} - set(session.world.rules.pids):
+                    problem = unknown("node", min(unknown_nodes), session.world.rules.pids)
+                    raise BadInput(f"{name} offers {each!r} as a forgery: {problem}")
                 found.append(Envelope(src, dst, message))
             case _:
                 wanted = "(sender, receiver, message)"

@@ -15,7 +15,14 @@ from playground.protocol.measures import Number
 from playground.scripts.save import script
 from playground.session.events import typed
 from playground.session.live import LiveSchedule
-from playground.session.schedule import FairSchedule, Luck, Odds, RandomSchedule, Schedule, Unlucky
+from playground.session.schedule import (
+    FairSchedule,
+    FaultSource,
+    FaultySchedule,
+    Odds,
+    RandomSchedule,
+    Schedule,
+)
 from playground.session.session import Session
 from playground.session.state import BrokenProperty, State, cost
 from playground.session.verdicts import Blame, Word, blame
@@ -147,13 +154,13 @@ class Summary:
 
 
 def simulate(
-    plan: Plan, runs: int = 1, seed: int = 0, heard: Callable[[Outcome], None] = lambda _: None
+    plan: Plan, runs: int = 1, seed: int = 0, on_outcome: Callable[[Outcome], None] = lambda _: None
 ) -> Summary:
     """Run a plan `runs` times with consecutive seeds, reporting each outcome. Raises BadInput."""
     outcomes = []
     for i in range(runs):
         outcomes.append(run(plan, seed + i))
-        heard(outcomes[-1])
+        on_outcome(outcomes[-1])
     return Summary(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
 
 
@@ -190,7 +197,7 @@ def _time(session: Session) -> dict[str, tuple[Number, ...]]:
     decides = any(issubclass(kind, Decision) for kind in session.protocol.events.values())
     if session.world.time is None or not decides:
         return {}
-    steps = [told.step for told in session.state.decisions.values()]
+    steps = [decision.step for decision in session.state.decisions.values()]
     last = session.history.at(max(steps)).world.time if steps else None
     return {"time": (last.now,) if last else ()}
 
@@ -227,8 +234,10 @@ def _schedule(plan: Plan, seed: int) -> Schedule:
     if plan.policy == "random":
         return RandomSchedule(seed, plan.odds)
     if plan.policy == "live":
-        return Unlucky(LiveSchedule(plan.protocol.properties, seed), Luck(seed, plan.odds))
-    return Unlucky(FairSchedule(seed), Luck(seed, plan.odds))
+        return FaultySchedule(
+            LiveSchedule(plan.protocol.properties, seed), FaultSource(seed, plan.odds)
+        )
+    return FaultySchedule(FairSchedule(seed), FaultSource(seed, plan.odds))
 
 
 def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInRun:

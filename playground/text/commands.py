@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Literal
 
 from playground.protocol import Instant
-from playground.text.notation import ANYBODY, Tree, groups_text, link_text, name_text
+from playground.text.notation import ANY_NODE, Tree, groups_text, link_text, name_text
 from playground.values import Record, text
 
 Fields = tuple[tuple[str, Tree], ...]
@@ -23,14 +23,14 @@ class Selector(Record):
 
     id: str = ""
     kind: str = "*"
-    src: str = ANYBODY
-    dsts: tuple[str, ...] = (ANYBODY,)
+    src: str = ANY_NODE
+    dsts: tuple[str, ...] = (ANY_NODE,)
     fields: Fields = ()
 
     @property
     def wild(self) -> bool:
         """Whether the selector contains a wildcard, and so may match several messages."""
-        return not self.id and (self.kind == "*" or ANYBODY in (self.src, *self.dsts))
+        return not self.id and (self.kind == "*" or ANY_NODE in (self.src, *self.dsts))
 
     def __str__(self) -> str:
         if self.id:
@@ -219,13 +219,13 @@ class ClockCommand(Command):
         return f"clock {name_text(self.pid)}{rate}{offset}{' strobe' if self.strobe else ''}"
 
 
-Belief = Literal["suspect", "trust", "leader"]
+OracleVerb = Literal["suspect", "trust", "leader"]
 
 
 class OracleCommand(Command):
     """Sets the failure detector's output at one process or at all."""
 
-    verb: Belief
+    verb: OracleVerb
     pid: str
     who: str
 

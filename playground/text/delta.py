@@ -15,8 +15,8 @@ GLANCE = 40
 
 def delta(was: object, now: object) -> str:
     """Format a change as "+{(c,l2):ATTACK} -{(c,l1):ATTACK}", or "" if full values are clearer."""
-    came, went = changes(was, now)
-    return " ".join(f"{sign}{part}" for sign, part in (("+", came), ("-", went)) if part)
+    added, removed = changes(was, now)
+    return " ".join(f"{sign}{part}" for sign, part in (("+", added), ("-", removed)) if part)
 
 
 def change_label(was: object, now: object) -> str:
@@ -35,8 +35,8 @@ def changes(was: object, now: object) -> tuple[str, str]:
     parts = _parts(was, now)
     if parts is None or _are_short(was, now):
         return "", ""
-    came, went = (brief(part) if part else "" for part in parts)
-    return came, went
+    added, removed = (brief(part) if part else "" for part in parts)
+    return added, removed
 
 
 def _are_short(was: Any, now: Any) -> bool:
@@ -47,21 +47,21 @@ def _are_short(was: Any, now: Any) -> bool:
 
 def _parts(was: Any, now: Any) -> tuple[Any, Any] | None:
     """Return the added and removed entries, or None unless both are related collections."""
-    came: Any = None
-    went: Any = None
+    added: Any = None
+    removed: Any = None
     match was, now:
         case Map(), Map():
-            came = Map({k: v for k, v in now.items() if k not in was or was[k] != v})
-            went = Map({k: v for k, v in was.items() if k not in now or now[k] != v})
+            added = Map({k: v for k, v in now.items() if k not in was or was[k] != v})
+            removed = Map({k: v for k, v in was.items() if k not in now or now[k] != v})
         case frozenset(), frozenset():
-            came, went = now - was, was - now
+            added, removed = now - was, was - now
         case tuple(), tuple() if now[: len(was)] == was:
-            came, went = now[len(was) :], ()
+            added, removed = now[len(was) :], ()
         case tuple(), tuple() if was[len(was) - len(now) :] == now:
-            came, went = (), was[: len(was) - len(now)]
+            added, removed = (), was[: len(was) - len(now)]
         case _:
             return None
-    if len(went) < len(was) and len(came) < len(now):
-        return came, went
+    if len(removed) < len(was) and len(added) < len(now):
+        return added, removed
     signed = now and any(brief(value) != short(value) for value in (was, now))
-    return (came, went) if signed else None
+    return (added, removed) if signed else None

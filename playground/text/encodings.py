@@ -48,13 +48,13 @@ def decoded(content: bytes, file: str) -> str:
     except UnicodeDecodeError as failed:
         before = content[: failed.start].decode(encoding).replace("\r\n", "\n").replace("\r", "\n")
         place = Place(file, before.count("\n") + 1, len(before) - before.rfind("\n"))
-        said = f"this is not valid {encoding.upper()}; is the file truncated?"
+        message = f"this is not valid {encoding.upper()}; is the file truncated?"
         if encoding == "utf-8":
-            said = (
+            message = (
                 f"the byte 0x{content[failed.start]:02X} here is not UTF-8; save the file as "
                 "UTF-8, or convert it, as with iconv -f WINDOWS-1252 -t UTF-8"
             )
-        raise BadInput(said, place) from None
+        raise BadInput(message, place) from None
 
 
 def _unmarked(content: bytes) -> str:

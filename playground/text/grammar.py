@@ -10,7 +10,6 @@ from playground.protocol import Instant
 from playground.text.commands import (
     AdvanceCommand,
     AskCommand,
-    Belief,
     BookmarkCommand,
     ChooseCommand,
     ClockCommand,
@@ -27,6 +26,7 @@ from playground.text.commands import (
     HealCommand,
     MessageCommand,
     OracleCommand,
+    OracleVerb,
     Policy,
     RecoverCommand,
     RedoCommand,
@@ -39,7 +39,7 @@ from playground.text.commands import (
     Verb,
 )
 from playground.text.errors import BadInput, unknown
-from playground.text.notation import ANYBODY, NAME, Reader, Tree, parted, plain_name
+from playground.text.notation import ANY_NODE, NAME, Reader, Tree, parted, plain_name
 from playground.text.numbers import fraction
 
 
@@ -140,7 +140,7 @@ def _forge(rest: str) -> Command:
         layer.append(step.group(1))
         rest = rest[step.end() :]
     kind, src, dsts, fields = _kind_and_link(rest, _FORGED)
-    if kind == "*" or ANYBODY in (src, *dsts):
+    if kind == "*" or ANY_NODE in (src, *dsts):
         raise BadInput("* is not allowed in a forgery; name its kind, sender and receivers")
     return ForgeCommand(kind, src, dsts, _fields(fields), tuple(layer))
 
@@ -192,7 +192,7 @@ def _recover(rest: str) -> Command:
 def _corrupt(rest: str) -> Command:
     """Parse `corrupt` for one node, or for all nodes with a given constant, such as a version."""
     if same := re.fullmatch(r"(\w+)=(\S+)(?:\s+(\w+))?", rest):
-        return CorruptCommand(ANYBODY, same.group(3) or "", (same.group(1), same.group(2)))
+        return CorruptCommand(ANY_NODE, same.group(3) or "", (same.group(1), same.group(2)))
     to = rf"\s+to\s*=\s*({NAME}(?:\s*,\s*{NAME})*)"
     match = re.fullmatch(rf"({NAME})(?:\s+(\w+))?(?:{to})?", rest)
     if match is None:
@@ -203,7 +203,7 @@ def _corrupt(rest: str) -> Command:
     return CorruptCommand(plain_name(who), strategy or "", to=_names(deaf or ""))
 
 
-def _oracle(verb: Belief) -> Callable[[str], Command]:
+def _oracle(verb: OracleVerb) -> Callable[[str], Command]:
     def read(rest: str) -> Command:
         match = re.fullmatch(rf"(\*|{NAME})\s+({NAME})", rest)
         if match is None:
@@ -307,7 +307,7 @@ def _named(command: Callable[[str], Command], example: str) -> Callable[[str], C
 
 _PARSERS: dict[str, Callable[[str], Command]] = {
     **{verb: _on_messages(verb) for verb in Verb.__args__},  # type: ignore[attr-defined]
-    **{verb: _oracle(verb) for verb in Belief.__args__},  # type: ignore[attr-defined]
+    **{verb: _oracle(verb) for verb in OracleVerb.__args__},  # type: ignore[attr-defined]
     "edit": _edit,
     "forge": _forge,
     "replay": _replay,

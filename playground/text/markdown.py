@@ -48,9 +48,9 @@ def _joined(rows: list[str]) -> str:
     """Join the source rows of a paragraph or list item."""
     if rows[0].startswith("> "):  # quoted
         rows = [row.removeprefix("> ") for row in rows]
-    told = " ".join(rows).removesuffix("\\")
-    item = _ITEM.fullmatch(told)
-    return f"{BULLET} {item.group(2)}" if item and not told[0].isdigit() else told
+    joined = " ".join(rows).removesuffix("\\")
+    item = _ITEM.fullmatch(joined)
+    return f"{BULLET} {item.group(2)}" if item and not joined[0].isdigit() else joined
 
 
 def _ends(row: str, item: bool) -> bool:

@@ -76,13 +76,13 @@ NAME = rf"(?:{_BARE_NAME}|{QUOTED})"
 """A node name in a command. It is quoted if it contains a space or a reserved character."""
 
 
-ANYBODY = "\0"
+ANY_NODE = "\0"
 """The wildcard for nodes, typed as *. It differs from "*", which is a valid node name."""
 
 
 def name_text(pid: str) -> str:
     """Format a node name, or the wildcard, as it is typed in a command."""
-    if pid == ANYBODY:
+    if pid == ANY_NODE:
         return "*"
     return pid if re.fullmatch(rf"({_BARE_NAME})?", pid) else quoted(pid)
 
@@ -99,7 +99,7 @@ def groups_text(*groups: Iterable[str]) -> str:
 def plain_name(typed: str) -> str:
     """Parse a typed node name. This is the inverse of `name_text`."""
     if typed == "*":
-        return ANYBODY
+        return ANY_NODE
     return _string(typed) if typed.startswith('"') else typed
 
 
@@ -214,12 +214,12 @@ def value(line: str, kind: Any, known: Classes = Map()) -> Any:
     return conform(read(line), kind, known)
 
 
-class Misfit(BadInput):
+class TypeMismatch(BadInput):
     """The text is well formed, but is not a value of the expected type."""
 
 
 def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
-    """Convert a syntax tree to a value of type `kind`. Raises Misfit."""
+    """Convert a syntax tree to a value of type `kind`. Raises TypeMismatch."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
         return conform(tree, args[0], known)
@@ -233,7 +233,7 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
                 return choice
         near = nearest(str(tree), map(str, args))
         hint = f"did you mean {near}?" if near else f"choose {', '.join(map(str, args))}"
-        raise Misfit(f"{tree} is not allowed here; {hint}")
+        raise TypeMismatch(f"{tree} is not allowed here; {hint}")
     match tree:
         case Bracketed("(", items, "") if origin is tuple:
             return _tuple(tree, items, args, known)
@@ -250,7 +250,7 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
             return _record(tree, name, items, kind, known)
         case BareWord(word) if has_fields(kind):
             if kind in _NAMES or not (issubclass(kind, Event) or word in {*known, kind.__name__}):
-                raise Misfit(f"{tree} is not {name_of(kind)}")
+                raise TypeMismatch(f"{tree} is not {name_of(kind)}")
             return _record(tree, word, (), kind, known)
         case BareWord() | Quoted() if isinstance(kind, type) and issubclass(kind, Enum):
             return _member(tree, kind)
@@ -258,7 +258,7 @@ def conform(tree: Tree, kind: Any, known: Classes = Map()) -> Any:
             return _atom(tree, kind)
     if kind is Any:
         return _guess(tree, known)
-    raise Misfit(f"{tree} is not {name_of(kind)}")
+    raise TypeMismatch(f"{tree} is not {name_of(kind)}")
 
 
 def _plain(tree: BareWord | Quoted) -> str:
@@ -269,15 +269,15 @@ def _either(tree: Tree, kinds: tuple[Any, ...], known: Classes) -> Any:
     """Convert to the first matching type of a union. Strings match almost anything, so try them
     last.
     """
-    misfits = []
+    mismatches = []
     for kind in sorted(kinds, key=lambda k: (k is not NoneType, k is str or _is_str(k))):
         try:
             return conform(tree, kind, known)
-        except Misfit as misfit:
-            misfits.append(misfit)
+        except TypeMismatch as mismatch:
+            mismatches.append(mismatch)
     if len([k for k in kinds if k is not NoneType]) == 1:
-        raise misfits[-1]
-    raise Misfit(f"{tree} is not {' or '.join(map(name_of, kinds))}")
+        raise mismatches[-1]
+    raise TypeMismatch(f"{tree} is not {' or '.join(map(name_of, kinds))}")
 
 
 def _is_str(kind: Any) -> bool:
@@ -290,7 +290,7 @@ def _tuple(
     if len(kinds) == 2 and kinds[1] is Ellipsis:
         return tuple(conform(i, kinds[0], known) for i in items)
     if len(kinds) != len(items):
-        raise Misfit(f"{tree} has {len(items)} parts, not {len(kinds)}")
+        raise TypeMismatch(f"{tree} has {len(items)} parts, not {len(kinds)}")
     return tuple(conform(i, k, known) for i, k in zip(items, kinds, strict=True))
 
 
@@ -300,7 +300,7 @@ def _map(
     pairs = []
     for item in items:
         if not (isinstance(item, Bracketed) and item.bracket == ":"):
-            raise Misfit(f"{item} in {tree} is not a pair, as in {{a: 1}}")
+            raise TypeMismatch(f"{item} in {tree} is not a pair, as in {{a: 1}}")
         key, held = item.items
         pairs.append((conform(key, kinds[0], known), conform(held, kinds[1], known)))
     return Map(pairs)
@@ -327,19 +327,19 @@ def _record(tree: Tree, name: str, items: tuple[Tree, ...], kind: Any, known: Cl
         if wanted is Signed:  # a MAC is accepted in place of a signature
             possible.setdefault(Tagged.__name__, Tagged)
     elif wanted in _NAMES or wanted in (tuple, frozenset, Map):
-        raise Misfit(f"{tree} is not {name_of(kind)}")
+        raise TypeMismatch(f"{tree} is not {name_of(kind)}")
     if name not in possible:
         base = "value" if wanted is object else wanted.__name__.lower()
-        raise Misfit(unknown(base, name, possible))
+        raise TypeMismatch(unknown(base, name, possible))
     found = possible[name]
     hints = {**fields_of(found), **_given(kind)}
     if len(hints) != len(items):
-        raise Misfit(f"{name} takes {', '.join(hints) or 'nothing'}")
+        raise TypeMismatch(f"{name} takes {', '.join(hints) or 'nothing'}")
     values = {n: conform(i, k, known) for i, (n, k) in zip(items, hints.items(), strict=True)}
     try:
         return found(**values)
     except (TypeError, ValueError) as error:  # the record validates its own fields
-        raise Misfit(f"{tree} is invalid: {error}") from None
+        raise TypeMismatch(f"{tree} is invalid: {error}") from None
 
 
 def _member(tree: BareWord | Quoted, kind: type[Enum]) -> Enum:
@@ -350,7 +350,7 @@ def _member(tree: BareWord | Quoted, kind: type[Enum]) -> Enum:
         names = [] if _plain(tree) == "0" else _plain(tree).split("|")
         with suppress(KeyError):
             return reduce(or_, (kind[name] for name in names), kind(0))
-    raise Misfit(unknown(kind.__name__, _plain(tree), [member.name for member in kind]))
+    raise TypeMismatch(unknown(kind.__name__, _plain(tree), [member.name for member in kind]))
 
 
 def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
@@ -376,7 +376,7 @@ def _atom(tree: BareWord | Quoted, kind: Any) -> Any:
         if isinstance(kind, type) and issubclass(kind, base) and kind not in (base, bool):
             with suppress(TypeError, ValueError):  # the subclass may validate its value
                 return kind(_atom(tree, base))
-    raise Misfit(f"{tree} is not {name_of(kind)}")
+    raise TypeMismatch(f"{tree} is not {name_of(kind)}")
 
 
 def _guess(tree: Tree, known: Classes) -> Any:
@@ -388,7 +388,7 @@ def _guess(tree: Tree, known: Classes) -> Any:
             for kind in (NoneType, bool, int, float):
                 try:
                     return _atom(BareWord(word), kind)
-                except Misfit:
+                except TypeMismatch:
                     continue
             return word
         case Bracketed("(", items, ""):
@@ -401,7 +401,7 @@ def _guess(tree: Tree, known: Classes) -> Any:
             return _map(tree, items, (Any, Any), known)
         case Bracketed("{", items):
             return frozenset(_guess(i, known) for i in items)
-    raise Misfit(f"{tree} is not a valid value")
+    raise TypeMismatch(f"{tree} is not a valid value")
 
 
 def has_fields(kind: Any) -> bool:

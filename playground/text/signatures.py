@@ -36,7 +36,7 @@ class _Words:
 def _abridged(value: Any) -> Any:
     match value:
         case Signed(Record() as body, by) if not isinstance(body, Signed):
-            return _Words(f"{_said(body)}, signed {by}")
+            return _Words(f"{_body_text(body)}, signed {by}")
         case tuple() if type(value) is tuple:
             return tuple(map(_abridged, value))
         case frozenset():
@@ -49,7 +49,7 @@ def _abridged(value: Any) -> Any:
             return value
 
 
-def _said(body: Record) -> str:
+def _body_text(body: Record) -> str:
     """Format a signed body as its label and fields.
 
     Leading integers are joined, as in 0.1 for view 0 and sequence number 1. Nested signed values

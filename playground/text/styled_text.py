@@ -142,13 +142,13 @@ def clip_line(cells: Line, columns: int) -> Line:
     if length(cells) <= columns:
         return cells
     kept: list[Cell] = []
-    room = columns
+    available = columns
     for string, tag in cells:
-        if width(string) >= room:
-            kept.append((clip(f"{string} ", room), tag))
+        if width(string) >= available:
+            kept.append((clip(f"{string} ", available), tag))
             break
         kept.append((string, tag))
-        room -= width(string)
+        available -= width(string)
     return tuple(kept)
 
 
@@ -200,18 +200,18 @@ whole, but a line may break after one that is a map key.
 def _breaks(whole: str, columns: int, indent: int) -> Iterator[tuple[int, int]]:
     """Yield the start and end offset of each wrapped line."""
     start = end = used = 0
-    room = columns
+    available = columns
     for match in _WORD.finditer(whole):
         word = match.group()
-        while used + width(word) > room:
+        while used + width(word) > available:
             if used:
                 yield start, end
                 word = word.lstrip()
             else:
-                head = _head(word, room)
+                head = _head(word, available)
                 yield match.end() - len(word), match.end() - len(word) + len(head)
                 word = word[len(head) :]
-            start, used, room = match.end() - len(word), 0, columns - indent
+            start, used, available = match.end() - len(word), 0, columns - indent
         end = match.end()
         used += width(word)
     if used:

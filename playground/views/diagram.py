@@ -21,7 +21,7 @@ from typing import NamedTuple
 from playground.protocol import Pid
 from playground.session.branch import Branch
 from playground.session.causality import Order, Vector, Vectors, orders
-from playground.session.events import StepRecord, tell
+from playground.session.events import StepRecord, step_record
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import (
@@ -149,9 +149,9 @@ class StepLog:
         history = self._session.history
         before = history.at(first - 1)
         for n, result in history.walk(first, last):
-            action = history.deed(n)
+            action = history.action(n)
             world = result.state.world
-            event, cause = tell(before, action, result), self._cause(before, action)
+            event, cause = step_record(before, action, result), self._cause(before, action)
             yield DiagramStep(event, world.down, cause, bool(world.cuts))
             before = result.state
 
@@ -172,7 +172,7 @@ class StepLog:
         A crash during a step that all nodes take, such as a tick, cuts it short only for the
         crashed node.
         """
-        action = self._session.history.deed(flight.step) if flight.step else None
+        action = self._session.history.action(flight.step) if flight.step else None
         cut_short = isinstance(action, CrashInStep) and action.pid != flight.envelope.src
         return flight.step - cut_short
 

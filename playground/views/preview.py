@@ -13,7 +13,7 @@ from playground.protocol import Event as ProtocolEvent
 from playground.protocol import Pid, Role
 from playground.protocol.events import dotted
 from playground.protocol.roles import layer_at
-from playground.session.events import StepRecord, tell
+from playground.session.events import StepRecord, step_record
 from playground.session.schedule import why_not
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
@@ -102,7 +102,7 @@ def arrival(session: Session, state: State, action: Forge | EditInFlight) -> tup
         after = advance(state, action, session.monitor)
     except CannotStep as error:
         raise BadInput(str(error)) from error
-    left = tuple(f"outside the model: {what}" for what in tell(state, action, after).outside)
+    left = tuple(f"outside the model: {what}" for what in step_record(state, action, after).outside)
     newest = after.state.flights[after.state.keys - 1]
     delivery = _deliver(session, after.state, newest.key)
     return newest.envelope.dst, replace(delivery, alarms=(*left, *delivery.alarms))
@@ -135,7 +135,7 @@ def _deliver(session: Session, state: State, key: int) -> Preview:
     else:
         if why:
             alarms.append(f"out of order: {why}")
-    event = tell(state, action, result) if result else None
+    event = step_record(state, action, result) if result else None
     effects, news = _outcome(session, event) if event else ((), ())
     if not calls and kind in role.handlers:  # it would not run, but its code is worth reading
         calls = [Call(getattr(role, role.handlers[kind]).__code__)]

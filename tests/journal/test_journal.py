@@ -64,7 +64,7 @@ def test_the_place_in_the_script_is_resumed(tmp_path: Path) -> None:
     book.close()
     again = journal.resume(book.path).playback
     assert again is not None and again.done == 2
-    assert again.told == duel.told and again.left == duel.left == 4
+    assert again.executed == duel.executed and again.left == duel.left == 4
 
 
 def test_a_resumed_session_goes_on_in_the_same_journal(tmp_path: Path) -> None:

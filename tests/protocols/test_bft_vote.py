@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -24,7 +24,7 @@ def test_it_costs_2n_messages_and_2_delays(f: int) -> None:
 def test_no_lies_of_one_replica_fool_the_client() -> None:
     run = session(NAME)
     quarry = SearchOptions(asks=asks(run), corrupt=("p1",), forgeries=3, duplicates=2)
-    result = hunt(run, quarry).result
+    result = find_violation(run, quarry).result
     assert (result.complete, result.violation) == (True, None)
 
 

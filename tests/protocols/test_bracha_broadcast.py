@@ -15,7 +15,7 @@ from playground.search.result import Result
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -38,7 +38,9 @@ def test_it_costs_n_less_1_times_2n_plus_1_messages_and_3_delays(n: int, f: int)
 
 def searched(corrupt: int | tuple[str, ...], forgeries: int) -> Result:
     run = session(NAME)
-    return hunt(run, SearchOptions(asks=asks(run), corrupt=corrupt, forgeries=forgeries)).result
+    return find_violation(
+        run, SearchOptions(asks=asks(run), corrupt=corrupt, forgeries=forgeries)
+    ).result
 
 
 def test_no_three_lies_of_the_sender_break_a_property() -> None:

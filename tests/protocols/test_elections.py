@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from playground.search.result import Bounds
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -81,7 +81,7 @@ def test_there_is_never_more_than_one_leader(
 ) -> None:
     run = session(protocol, setup)
     depth = options.pop("depth", None)
-    found = hunt(
+    found = find_violation(
         run, SearchOptions(asks=asks(run, lines), bounds=Bounds(depth=depth), **options)
     ).result
     assert found.violation is None and found.states == states

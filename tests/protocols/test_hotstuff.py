@@ -10,7 +10,7 @@ from playground.catalog import scenarios
 from playground.catalog.scenario import load as load_scenario
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -34,7 +34,7 @@ def test_no_three_lies_of_the_leader_break_a_property() -> None:
     quarry = SearchOptions(
         properties=properties, asks=asks(run), corrupt=("r1",), forgeries=3, timers=0
     )
-    result = hunt(run, quarry).result
+    result = find_violation(run, quarry).result
     assert (result.complete, result.violation) == (True, None)
 
 

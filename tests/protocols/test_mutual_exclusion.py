@@ -8,7 +8,7 @@ from itertools import combinations
 import pytest
 
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from protocols.coordination.maekawa_mutex import LINES
@@ -75,7 +75,7 @@ def test_whatever_happens_one_after_the_other_enters(
 ) -> None:
     run = session(protocol, setup)
     options = SearchOptions(asks=asks(run, [f"{pid} {VISIT}" for pid in who]), timers=3)
-    result = hunt(run, options).result
+    result = find_violation(run, options).result
     assert (result.complete, result.violation) == (True, None)
     assert result.states == states
 
@@ -93,5 +93,5 @@ def test_a_new_ring_has_one_token_whether_the_old_one_is_lost_or_not() -> None:
     """p4 crashes while the token is under way, p3 is inside, or nobody knows."""
     run = played(TOKEN, "ask p2 Enter", "fire p1 Pass", "crash p4", setup={"n": 4})
     said = ["p2 NewView members=(p1, p2, p3)", "p2 Leave", f"p3 {VISIT}", f"p1 {VISIT}"]
-    result = hunt(run, SearchOptions(asks=asks(run, said), timers=1)).result
+    result = find_violation(run, SearchOptions(asks=asks(run, said), timers=1)).result
     assert (result.complete, result.violation) == (True, None)

@@ -13,7 +13,7 @@ from playground.search.result import Bounds, Result
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -69,7 +69,7 @@ def searched(properties: list[str], lies: int, liar: str, **setup: int) -> Resul
         timers=0,
         bounds=Bounds(states=100_000),
     )
-    return hunt(run, quarry).result
+    return find_violation(run, quarry).result
 
 
 def test_no_two_lies_of_the_primary_make_replicas_disagree() -> None:
@@ -93,7 +93,7 @@ def test_no_traitor_breaks_a_property(liar: str, lies: int | None, timers: int) 
     """After two timeouts the other honest replica follows into the next view."""
     run = session(NAME)
     options = SearchOptions(asks=asks(run), corrupt=(liar,), forgeries=lies, timers=timers)
-    result = hunt(run, options).result
+    result = find_violation(run, options).result
     assert (result.complete, result.violation) == (True, None)
 
 

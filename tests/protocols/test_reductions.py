@@ -15,7 +15,7 @@ from playground.core import Corrupt, Edit, Tick, World
 from playground.protocol.byzantine import ATTACK, RETREAT
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.values import replace
@@ -120,7 +120,9 @@ def test_no_way_in_which_one_of_four_may_lie_breaks_a_reduction(
 @pytest.mark.slow
 def test_no_lies_in_any_order_and_round_break_interactive_consistency() -> None:
     run = session("synchronous/ic_from_bg")
-    assert hunt(run, SearchOptions(asks=asks(run), corrupt=("p1",), forgeries=None)).result.complete
+    assert find_violation(
+        run, SearchOptions(asks=asks(run), corrupt=("p1",), forgeries=None)
+    ).result.complete
 
 
 words: Any = st.sampled_from([ATTACK, RETREAT])
@@ -147,5 +149,5 @@ def test_everybody_learns_what_the_loyal_ones_propose(values: tuple[str, ...]) -
 def test_two_loyal_generals_keep_all_promises_whenever_they_are_asked(name: str) -> None:
     """A proposal that comes after the first round counts for nothing."""
     run = session(f"synchronous/{name}", {"n": 2, "m": 0})
-    result = hunt(run, SearchOptions(asks=asks(run))).result
+    result = find_violation(run, SearchOptions(asks=asks(run))).result
     assert (result.complete, result.violation) == (True, None)

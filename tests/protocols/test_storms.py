@@ -18,7 +18,7 @@ from playground.core.programs import client
 from playground.protocol import Pid
 from playground.scripts.save import script
 from playground.search.liveness.perfect_detector import beliefs
-from playground.session.schedule import drawn, ripe, when_idle, why_not
+from playground.session.schedule import drawn, enabled_timers, when_idle, why_not
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, Verb
 from playground.session.verdicts import bugs
@@ -72,7 +72,7 @@ class Storm:
             return drawn(world, draw())
         if draw() < 0.2:
             return self.fault()
-        own: list[SessionAction] = [Fire(*timer) for timer in ripe(self.run.state)]
+        own: list[SessionAction] = [Fire(*timer) for timer in enabled_timers(self.run.state)]
         own += next_inputs(world)
         if draw() > self.impatience and (message := self.message()):
             return message

@@ -7,7 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.session.state import cost
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
@@ -51,7 +51,7 @@ def test_a_read_returns_the_last_write_or_one_that_is_under_way(
 ) -> None:
     run = session(NAME, {"votes": votes})
     options = SearchOptions(asks=asks(run, ["w1 Write value=A", "r1 Read"]), timers=0)
-    result = hunt(run, options).result
+    result = find_violation(run, options).result
     assert (result.complete, result.violation, result.states) == (True, None, states)
 
 

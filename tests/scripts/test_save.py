@@ -26,7 +26,7 @@ def duel(steps: int) -> Playback:
 
 def again(one: Playback) -> Playback:
     """What was saved, played."""
-    saved = as_scenario(one.session, "Saved", "A lesson", one.told)
+    saved = as_scenario(one.session, "Saved", "A lesson", one.executed)
     other = Playback(parse(dump(saved), Path("saved.toml")))
     assert [e for played in other.play() for e in played.expectations] == []
     assert [e for e in other.end() if not e.ok] == []

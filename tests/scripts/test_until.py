@@ -9,7 +9,7 @@ from playground.scripts.conditions import read
 from playground.scripts.expectations import compare
 from playground.scripts.until import until
 from playground.session.session import Session
-from playground.session_search.find import way_to
+from playground.session_search.find import path_to
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain
 from playground.views.moments import branches, changed, changes, state_at
@@ -146,7 +146,7 @@ def test_on_another_line_another_message_may_have_the_same_name() -> None:
 )
 def test_a_search_finds_the_shortest_way_to_a_condition(wanted: str, steps: int) -> None:
     session = paxos("ask p1 Propose value=A")
-    found = way_to(session, read(session, wanted).goal())
+    found = path_to(session, read(session, wanted).goal())
     assert found.result.violation is not None
     for line in found.trace:
         session.say(line)
@@ -166,7 +166,7 @@ def test_what_a_search_cannot_see_is_refused(wanted: str) -> None:
 @pytest.mark.parametrize("wanted", ["{a1,a2}", "{ a2, a1 }"])
 def test_a_condition_compares_values_and_not_how_they_are_typed(wanted: str) -> None:
     session = paxos("ask p1 Propose value=A")
-    found = way_to(session, read(session, f"p1.accepts == {wanted}").goal())
+    found = path_to(session, read(session, f"p1.accepts == {wanted}").goal())
     assert len(found.trace) == 8
     for line in found.trace:
         session.say(line)

@@ -19,7 +19,7 @@ from playground.search import Bounds, Faults, Progress, SearchError, search
 from playground.search.cluster.connection import connect
 from playground.search.errors import Stopped
 from playground.search.result import Result
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_options import SearchOptions
 from protocols.leases import lease_service
 from protocols.registers import abd_atomic
@@ -96,7 +96,8 @@ def test_all_that_a_world_holds_finds_its_way(
 def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     quarry = SearchOptions(corrupt=1, forgeries=1)
     here, there = (
-        hunt(session("synchronous/sm"), replace(quarry, cluster=at)) for at in ("", cluster)
+        find_violation(session("synchronous/sm"), replace(quarry, cluster=at))
+        for at in ("", cluster)
     )
     assert (there.result.outcome, there.result.states) == (here.result.outcome, here.result.states)
     assert there.never_taken() == here.never_taken() and there.never_run() == here.never_run()

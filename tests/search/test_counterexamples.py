@@ -20,7 +20,7 @@ from playground.search.result import Result, Violation
 from playground.search.traces.causality import causes, reordered
 from playground.search.traces.minimise import breaking, shrinking
 from playground.search.walk import walk
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from tests.helpers import session
@@ -116,7 +116,7 @@ def test_a_run_inside_the_model_is_made_shorter_inside_it() -> None:
         walks=20_000,
         seed=5,
     )
-    found = hunt(generals, quarry)
+    found = find_violation(generals, quarry)
     assert found.bug and found.outside == ()
 
 
@@ -194,5 +194,5 @@ def test_another_order_does_not_leave_the_model_further() -> None:
     asked = [f"p{n} Propose value={value}" for n, value in enumerate("CBA", 1)]
     flood = session("synchronous/flood_set", {"bug": "first_two", "opt": True})
     quarry = SearchOptions(properties=["agreement"], asks=asks(flood, asked), crashes=1)
-    found = hunt(flood, quarry)
+    found = find_violation(flood, quarry)
     assert found.bug and found.outside == ()

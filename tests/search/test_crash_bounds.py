@@ -51,7 +51,7 @@ def test_random_crashes_keep_to_their_roles() -> None:
     session.run(RandomSchedule(1, odds), 200)
     crashes = [
         d.pid
-        for d in map(session.history.deed, range(1, session.state.step + 1))
+        for d in map(session.history.action, range(1, session.state.step + 1))
         if isinstance(d, Crash)
     ]
     assert len(crashes) == 2 and all(pid.startswith("a") for pid in crashes)

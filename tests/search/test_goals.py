@@ -15,7 +15,7 @@ from playground.search.liveness.livelock import livelock
 from playground.search.result import Bounds
 from playground.search.valency import valency
 from playground.session.session import Session
-from playground.session_search.find import hunt, valence, way_to
+from playground.session_search.find import find_violation, path_to, valence
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from tests.helpers import played, session
@@ -35,13 +35,13 @@ def pair(**setup: Any) -> Session:
 
 
 def test_two_phase_commit_always_gets_there_while_nobody_crashes() -> None:
-    found = hunt(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
+    found = find_violation(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
     assert found.result.complete and found.result.violation is None
 
 
 def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
     quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=0)
-    found = hunt(pair(), quarry)
+    found = find_violation(pair(), quarry)
     assert found.result.outcome == "violation"
     assert found.trace[0] == "ask c Begin" and found.trace[-1].startswith("crash c")
     assert "blocked" in found.report()["violation"]["why"]
@@ -49,7 +49,7 @@ def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
 
 def test_with_a_recovery_it_does_not_block() -> None:
     quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=1)
-    assert hunt(pair(), quarry).result.complete
+    assert find_violation(pair(), quarry).result.complete
 
 
 def test_of_several_goals_none_is_forgotten() -> None:
@@ -58,7 +58,7 @@ def test_of_several_goals_none_is_forgotten() -> None:
     alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
     asked, brief = asks(alone), Bounds(states=12, seconds=3)
     each = [
-        hunt(alone, SearchOptions(properties=goals, asks=asked, bounds=brief)).result
+        find_violation(alone, SearchOptions(properties=goals, asks=asked, bounds=brief)).result
         for goals in (["chosen"], ["decided"], ["chosen", "decided"])
     ]
     assert each[2].states == each[0].states + each[1].states
@@ -68,9 +68,11 @@ def test_of_several_goals_none_is_forgotten() -> None:
 def test_a_traitor_can_keep_generals_from_nothing_as_long_as_they_have_rounds() -> None:
     generals = session("synchronous/om", {"n": 3})
     quarry = SearchOptions(properties=["decided"], asks=asks(generals), corrupt=1, forgeries=1)
-    result = hunt(generals, quarry).result
+    result = find_violation(generals, quarry).result
     assert result.complete and result.violation is None
-    honest = hunt(generals, SearchOptions(properties=["decided"], asks=asks(generals))).result
+    honest = find_violation(
+        generals, SearchOptions(properties=["decided"], asks=asks(generals))
+    ).result
     assert result.states > 4 * honest.states  # each of four may be the traitor
 
 
@@ -126,7 +128,7 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
 def test_a_session_that_follows_it_calls_it_a_livelock() -> None:
     duel = session("consensus/paxos", {"acceptors": 1})
     asked = asks(duel, ["p1 Propose value=A", "p2 Propose value=B"])
-    found = hunt(
+    found = find_violation(
         duel, SearchOptions(properties=["chosen"], asks=asked, bounds=Bounds(states=2_000))
     )
     for line in found.trace:
@@ -185,7 +187,7 @@ def test_where_nobody_knows_what_a_traitor_may_say_the_valence_is_unknown() -> N
 
 def test_the_shortest_way_to_a_goal_is_told() -> None:
     happy = played("consensus/paxos", "ask p1 Propose value=A")
-    found = way_to(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
+    found = path_to(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
     assert found.result.violation is not None
     assert found.trace[-1].startswith("deliver Accept p1>a") and len(found.trace) == 6
     assert happy.state.step == 1  # the session has not moved
@@ -193,14 +195,14 @@ def test_the_shortest_way_to_a_goal_is_told() -> None:
 
 def test_what_can_not_be_reached_any_more_has_no_way() -> None:
     down = played("consensus/paxos", "ask p1 Propose value=A", "crash p1")
-    found = way_to(down, down.protocol.property("chosen"))
+    found = path_to(down, down.protocol.property("chosen"))
     assert found.result.complete and found.trace == ()
 
 
 @pytest.mark.parametrize("goal", ["chosen", "decided"])
 def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) -> None:
     start = session("consensus/paxos", {"proposers": 1, "acceptors": 2})
-    found = hunt(
+    found = find_violation(
         start, SearchOptions(properties=[goal], asks=asks(start), bounds=Bounds(3_000, seconds=0.5))
     )
     assert found.result.violation is None
@@ -212,7 +214,7 @@ def test_a_detector_that_is_given_time_suspects_who_is_down(protocol: str) -> No
     quarry = SearchOptions(
         properties=["completeness"], asks=asks(start), crashes=1, recoveries=0, horizon=Instant(30)
     )
-    assert hunt(start, quarry).result.complete
+    assert find_violation(start, quarry).result.complete
 
 
 @pytest.mark.slow
@@ -220,7 +222,7 @@ def test_what_is_lost_with_a_crash_can_put_a_goal_out_of_reach() -> None:
     """Synod sends once, so two crashes in the middle of a reply are enough; played, it is so."""
     start = session("consensus/synod_ofcons")
     quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2)
-    found = hunt(start, quarry)
+    found = find_violation(start, quarry)
     assert found.result.violation is not None and found.outside == ()
     for line in found.trace:
         start.say(line)
@@ -231,13 +233,13 @@ def test_who_waits_for_a_failure_detector_hears_the_truth_in_the_end() -> None:
     """With Omega a proposer is told who leads, though nobody asks for that."""
     start = session("consensus/omega_consensus", {"n": 2})
     quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=QUICK)
-    assert hunt(start, quarry).result.violation is None
+    assert find_violation(start, quarry).result.violation is None
 
 
 def test_rounds_that_repeat_are_searched_once_unless_they_near_a_limit():
     def tossing(**setup):
         run = session("impossibility/ben_or", {"n": 2, "f": 0, **setup})
-        return hunt(run, SearchOptions(["decided"], asks=asks(run))).result
+        return find_violation(run, SearchOptions(["decided"], asks=asks(run))).result
 
     endless = tossing()
     assert endless.complete and endless.cycle == 12  # two rounds of four messages and two coins

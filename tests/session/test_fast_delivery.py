@@ -25,7 +25,7 @@ from playground.protocol import (
     eventually,
     upon,
 )
-from playground.session.fast_delivery import begin_stretch
+from playground.session.fast_delivery import begin_batch
 from playground.session.history import History
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
@@ -58,8 +58,8 @@ def asked(name: str, bug: str = "") -> Session:
 def by_values(history: History, schedule: FairSchedule | RandomSchedule, steps: int) -> list[State]:
     """The states of a run that makes a value of every moment."""
     states = [history.state]
-    while len(states) <= steps and (deed := schedule.next(history.state)):
-        history.do(deed)
+    while len(states) <= steps and (action := schedule.next(history.state)):
+        history.do(action)
         states.append(history.state)
     return states
 
@@ -75,7 +75,7 @@ def test_a_run_in_place_comes_to_the_same_as_one_by_values(name: str) -> None:
     done = two.history.run(RandomSchedule(seed, ODDS), STEPS)
     assert done == len(states) - 1
     assert two.state == states[-1]
-    assert list(two.history.deeds()) == list(one.history.deeds())
+    assert list(two.history.actions()) == list(one.history.actions())
     for step in range(states[0].step, two.state.step + 1, 7):
         assert two.history.at(step) == states[step - states[0].step]
 
@@ -102,20 +102,20 @@ def test_what_breaks_in_place_breaks_as_it_does_by_values(name: str) -> None:
 
 def test_nearly_all_of_a_gossip_goes_on_in_place() -> None:
     session = asked(GOSSIP)
-    stretch = begin_stretch(session.state, session.monitor)
-    assert stretch is not None
+    batch = begin_batch(session.state, session.monitor)
+    assert batch is not None
     fair = FairSchedule()
     for _ in range(100):
-        deed = fair.next(stretch)
-        assert isinstance(deed, MessageAction) and stretch.deliver(deed.key)
+        action = fair.next(batch)
+        assert isinstance(action, MessageAction) and batch.deliver(action.key)
     session.history.run(FairSchedule(), 100)
-    assert stretch.state() == session.state
+    assert batch.state() == session.state
 
 
 @pytest.mark.parametrize("model", [Model(links=("fifo",)), Model(auth="sig")])
 def test_there_is_no_stretch_where_a_delivery_is_not_plain(model: Model) -> None:
     session = Session(protocol(GOSSIP), {}, model)
-    assert begin_stretch(session.state, session.monitor) is None
+    assert begin_batch(session.state, session.monitor) is None
 
 
 class Word(Message):

@@ -56,7 +56,7 @@ CHOICES = st.lists(
 )
 
 
-def deeds(state: State, last: SessionAction | None, which: int) -> dict[str, SessionAction]:
+def actions(state: State, last: SessionAction | None, which: int) -> dict[str, SessionAction]:
     """One deed of each kind, as far as there is something that it could be done with."""
     flights = state.in_flight()
     pids = state.world.rules.pids
@@ -84,12 +84,12 @@ def wander(line: History, choices: Iterable[tuple[str, int]]) -> list[State]:
     """Do what is chosen, as far as it is possible.  Returns the states from the present on."""
     states = [line.state]
     for kind, which in choices:
-        last = line.deed(line.step) if line.step else None
-        deed = deeds(line.state, last, which).get(kind)
-        if deed is None:
+        last = line.action(line.step) if line.step else None
+        action = actions(line.state, last, which).get(kind)
+        if action is None:
             continue
         try:
-            line.do(deed)
+            line.do(action)
         except (NotEnabled, HandlerFailed):
             assert line.state is states[-1]
             continue
@@ -136,10 +136,10 @@ def test_the_past_is_told_as_it_happened(choices: list[tuple[str, int]]) -> None
     line = history(**SMALL)
     results = []
     for kind, which in choices:
-        last = line.deed(line.step) if line.step else None
-        deed = deeds(line.state, last, which).get(kind)
+        last = line.action(line.step) if line.step else None
+        action = actions(line.state, last, which).get(kind)
         try:
-            results += [line.do(deed)] if deed else []
+            results += [line.do(action)] if action else []
         except (NotEnabled, HandlerFailed):
             continue
         assert line.again() == (results[-1] if results else None)
@@ -180,7 +180,7 @@ def test_another_step_from_the_past_begins_a_branch() -> None:
     line.undo()
     line.do(ASK[1])
     assert (line.branch.number, line.branch.fork, line.branch.tip) == (2, 0, 1)
-    assert line.deed(1) == ASK[1]
+    assert line.action(1) == ASK[1]
 
 
 def test_the_same_step_from_the_past_goes_on_along_the_line() -> None:
@@ -360,13 +360,13 @@ def test_a_moment_of_a_long_run_is_found_again(seed: int, step: int) -> None:
     odds = Odds(loss=0.1, duplicate=0.1, crashes=1)
     done = line.run(RandomSchedule(seed, odds), 150)
     chance = RandomSchedule(seed, odds)
-    while values.step < done + 2 and (deed := chance.next(values.state)):
-        values.do(deed)
+    while values.step < done + 2 and (action := chance.next(values.state)):
+        values.do(action)
     assert line.state == values.state
     step = min(step, line.step)
     assert line.go(step) == values.at(step)
     line.go(line.branch.tip)
-    assert list(line.deeds()) == list(values.deeds())
+    assert list(line.actions()) == list(values.actions())
 
 
 @settings(max_examples=20)
@@ -380,7 +380,7 @@ def test_what_led_here_is_a_history_of_its_own(seed: int, back: int, step: int) 
     line.run(RandomSchedule(seed + 1, Odds(loss=0.1)), 30)
     own = line.alone()
     states = [line.at(i) for i in range(line.step + 1)]
-    assert own.state == line.state and [*own.deeds()] == [*line.deeds()]
+    assert own.state == line.state and [*own.actions()] == [*line.actions()]
     assert len(own.branches) == 1 and own.branch.tip == line.step
     step = min(step, line.step)
     assert own.go(step) == states[step]
@@ -390,8 +390,8 @@ def test_what_led_here_is_a_history_of_its_own(seed: int, back: int, step: int) 
 
 def test_a_run_from_the_past_begins_a_branch_and_a_fair_one_finds_it_again() -> None:
     line = history()
-    for deed in ASK:
-        line.do(deed)
+    for action in ASK:
+        line.do(action)
     line.run(FairSchedule(), 20)
     fair = line.state
     line.go(5)
@@ -410,9 +410,9 @@ def test_what_was_done_before_a_run_was_stopped_is_on_record() -> None:
             return super().next(state)  # type: ignore[arg-type]
 
     line, values = history(**SMALL), history()
-    for deed in ASK:
-        line.do(deed)
-        values.do(deed)
+    for action in ASK:
+        line.do(action)
+        values.do(action)
     with pytest.raises(KeyboardInterrupt):
         line.run(Stopped(), 100)
     values.run(FairSchedule(), 15)

@@ -15,7 +15,7 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.session_search.search_report import answer
@@ -232,7 +232,7 @@ def test_a_search_asks_in_any_round(tmp_path: Path) -> None:
     (tmp_path / "late.py").write_text(LATE)
     late = session(f"{tmp_path}/late.py")
     way = ("tick", "tick", "ask a Begin")
-    assert hunt(late, SearchOptions(asks=asks(late))).trace == way
+    assert find_violation(late, SearchOptions(asks=asks(late))).trace == way
     assert pursue(late, read(late, "show sorry")).trace == way
 
 

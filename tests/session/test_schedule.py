@@ -19,13 +19,13 @@ from playground.protocol import Decision, Input, Message, Model, Pid, Role, upon
 from playground.session.history import History
 from playground.session.schedule import (
     FairSchedule,
-    Luck,
+    FaultSource,
+    FaultySchedule,
     Odds,
     RandomSchedule,
     Schedule,
-    Unlucky,
     drawn,
-    ripe,
+    enabled_timers,
     when_idle,
     why_not,
 )
@@ -41,24 +41,24 @@ class Plain:
     yet, until it has one that can be delivered.  The others go back behind the rest."""
 
     def __init__(self, seed: int, odds: Odds) -> None:
-        self.luck = Luck(seed, odds)
+        self.source = FaultSource(seed, odds)
         self.keys: list[int] = []
         self.known = 0
         self.drawn: int | None = None
 
     def next(self, state: State) -> SessionAction | None:
-        luck, world = self.luck, state.world
+        source, world = self.source, state.world
         if world.choosing:
-            return drawn(world, luck.draw())
-        if luck.odds.crashes and (deed := luck.of_node(state)):
-            return deed
-        if world.time is not None and (deed := luck.of_time(state)):
-            return deed
+            return drawn(world, source.draw())
+        if source.odds.crashes and (action := source.of_node(state)):
+            return action
+        if world.time is not None and (action := source.of_time(state)):
+            return action
         self.drawn = self.draw(state)
-        own = [*(Fire(*timer) for timer in ripe(state)), *next_inputs(world)]
-        if own and (self.drawn is None or luck.below(len(self.keys) + 1 + len(own)) < len(own)):
-            return own[luck.below(len(own))]
-        return when_idle(state) if self.drawn is None else luck.of_message(state, self.drawn)
+        own = [*(Fire(*timer) for timer in enabled_timers(state)), *next_inputs(world)]
+        if own and (self.drawn is None or source.below(len(self.keys) + 1 + len(own)) < len(own)):
+            return own[source.below(len(own))]
+        return when_idle(state) if self.drawn is None else source.of_message(state, self.drawn)
 
     def draw(self, state: State) -> int | None:
         if self.drawn is not None and self.drawn in state.flights:
@@ -68,7 +68,7 @@ class Plain:
         found: int | None = None
         back: list[int] = []
         while self.keys and found is None:
-            i = self.luck.below(len(self.keys))
+            i = self.source.below(len(self.keys))
             self.keys[i], self.keys[-1] = self.keys[-1], self.keys[i]
             key = self.keys.pop()
             if key in state.flights and why_not(state, state.flights[key]) is None:
@@ -109,10 +109,10 @@ def troubled(name: str, random: Random, fifo: bool) -> History:
     troubles: list[SessionAction] = [Crash(random.choice(pids)), Crash(random.choice(pids), 1)]
     troubles += [Cut(frozenset(random.sample(pairs, random.randrange(1, len(pairs)))))]
     troubles += [MessageAction("hold", key) for key in sorted(history.state.flights) if key % 2]
-    for deed in troubles:
+    for action in troubles:
         if random.random() < 0.5:
             with suppress(CannotStep):
-                history.do(deed)
+                history.do(action)
     return history
 
 
@@ -126,11 +126,11 @@ def trials(name: str) -> Iterator[tuple[History, int, Odds]]:
 
 def assert_alike(history: History, quick: Schedule, plain: Schedule) -> None:
     for _ in range(STEPS):
-        deed = plain.next(history.state)
-        assert quick.next(history.state) == deed
-        if deed is None:
+        action = plain.next(history.state)
+        assert quick.next(history.state) == action
+        if action is None:
             break
-        history.do(deed)
+        history.do(action)
 
 
 @pytest.mark.parametrize("name", names())
@@ -142,7 +142,9 @@ def test_a_seed_draws_what_the_plain_rule_draws(name: str) -> None:
 @pytest.mark.parametrize("name", names())
 def test_the_fair_schedule_takes_the_oldest_message_that_can_be_delivered(name: str) -> None:
     for history, seed, odds in trials(name):
-        fair, plain = (Unlucky(each, Luck(seed, odds)) for each in (FairSchedule(), Oldest()))
+        fair, plain = (
+            FaultySchedule(each, FaultSource(seed, odds)) for each in (FairSchedule(), Oldest())
+        )
         assert_alike(history, fair, plain)
 
 

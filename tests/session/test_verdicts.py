@@ -13,7 +13,7 @@ from playground.protocol.model import TRUST, Assumption
 from playground.scripts.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import bugs
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.views.view import judged, property_rows
@@ -165,7 +165,7 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
     """Though the property does not say that it needs them; and all commands say the same."""
     (tmp_path / "told.py").write_text(TOLD)
     told = session(f"{tmp_path}/told.py")
-    found = hunt(told, SearchOptions(drops=1, exact=True, asks=asks(told)))
+    found = find_violation(told, SearchOptions(drops=1, exact=True, asks=asks(told)))
     assert not found.bug and found.blame.left == ("drop on a reliable link",)
     for line in found.trace:
         found.session.say(line)

@@ -10,7 +10,7 @@ from playground.core import Envelope
 from playground.protocol import Signed
 from playground.search import Bounds
 from playground.session.session import Session
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.forging import forged
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
@@ -46,15 +46,19 @@ def test_a_traitor_signs_for_itself_alone_and_shows_what_others_signed() -> None
 
 def test_a_stranger_breaks_a_register_that_trusts_everybody() -> None:
     run = session("registers/abd_atomic")
-    found = hunt(run, SearchOptions(asks=asks(run), timers=0, forgeries=1))
+    found = find_violation(run, SearchOptions(asks=asks(run), timers=0, forgeries=1))
     assert found.outside == ("forged Stored",)
 
 
 def test_a_search_tells_what_was_never_forged() -> None:
     run = session(NOTARY)
     few = SearchOptions(asks=asks(run), timers=0, corrupt=("n",), forgeries=1)
-    assert hunt(run, few).report()["never_forged"] == []  # although its own list lacks two kinds
-    assert {"Request", "Certificate"} <= set(hunt(run, replace(few, forgeries=0)).unforged)
+    assert (
+        find_violation(run, few).report()["never_forged"] == []
+    )  # although its own list lacks two kinds
+    assert {"Request", "Certificate"} <= set(
+        find_violation(run, replace(few, forgeries=0)).unforged
+    )
 
 
 def test_envelopes_name_nodes_that_there_are() -> None:
@@ -66,7 +70,7 @@ def test_envelopes_name_nodes_that_there_are() -> None:
 def test_a_traitor_lies_in_any_instance_of_a_layer_and_the_run_can_be_typed():
     run = session("synchronous/ic_from_bg", {"n": 3, "m": 0})
     options = SearchOptions(["one_vector"], corrupt=("p3",), forgeries=1)
-    trace = hunt(run, options).trace
+    trace = find_violation(run, options).trace
     assert any(line.startswith("forge led_by.p3.Order p3>") for line in trace)
     for line in trace:
         run.say(line)
@@ -81,7 +85,7 @@ def test_a_forgery_for_a_layer_that_is_not_there_is_refused(layer, said):
 
 def test_a_traitor_that_the_list_leaves_out_lies_all_the_same():
     options = SearchOptions(corrupt=("c1",), forgeries=1, bounds=Bounds(depth=1))
-    assert "Request" not in hunt(session("byzantine/pbft"), options).unforged
+    assert "Request" not in find_violation(session("byzantine/pbft"), options).unforged
 
 
 def test_nobody_forges_in_the_name_of_shared_memory():

@@ -15,12 +15,12 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.notation import (
-    ANYBODY,
+    ANY_NODE,
     BareWord,
     Bracketed,
-    Misfit,
     Quoted,
     Tree,
+    TypeMismatch,
     parted,
     read,
     value,
@@ -133,7 +133,7 @@ def test_a_name_needs_no_quotes_even_if_it_looks_like_a_number() -> None:
 def test_none_is_typed_as_a_dash_or_by_its_name() -> None:
     assert value("-", int | None) is None
     assert value("None", int | None) is None
-    with pytest.raises(Misfit):
+    with pytest.raises(TypeMismatch):
         value("-", int)
 
 
@@ -164,7 +164,7 @@ TREES: st.SearchStrategy[Tree] = st.recursive(
 FIELDS = st.lists(st.tuples(NAMES, TREES), unique_by=lambda f: f[0], max_size=3).map(tuple)
 DSTS = st.lists(NAMES, min_size=1, max_size=3, unique=True).map(tuple)
 STAR = st.just("*")  # any kind; and a name like others
-ANY = st.just(ANYBODY)
+ANY = st.just(ANY_NODE)
 SELECTORS = st.one_of(
     st.builds(c.Selector, IDS),
     st.builds(

@@ -54,7 +54,9 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
 
 def test_a_lecture_ends_with_its_process() -> None:
     place = f"LecturePlace({str(scenarios.find(DUEL))!r}, 2)"
-    program = f"from playground.lecture.place import *; tell({place}); print(flush=True); input()"
+    program = (
+        f"from playground.lecture.place import *; publish({place}); print(flush=True); input()"
+    )
     pipe = subprocess.PIPE
     with subprocess.Popen([sys.executable, "-c", program], stdin=pipe, stdout=pipe) as lecturer:
         lecturer.stdout.readline()

@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog import courses, scenarios
 from playground.catalog.comparisons import find
-from playground.lecture.place import LecturePlace, tell
+from playground.lecture.place import LecturePlace, publish
 from playground.side_by_side.compare import SideBySide
 from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen
@@ -65,17 +65,17 @@ async def test_notes_and_audience_follow_a_lecture_on_another_terminal() -> None
         assert "2 of 8" in d.text() and "✓  two" in d.text()
         await d.press("space", "q", "ctrl+p")  # they can only watch
         assert d.where == "WatchedComparison" and "2 of 8" in d.text()
-        tell(LecturePlace(str(scenarios.find("px_duel")), 1))
+        publish(LecturePlace(str(scenarios.find("px_duel")), 1))
         await d.until(lambda: "Dueling leaders" in d.text() and "1 of 11" in d.text())
-    tell(LecturePlace(str(find("cap_tour")), 2))
+    publish(LecturePlace(str(find("cap_tour")), 2))
     async with starting(Playground(first=Notes), (80, 24)) as d:
         assert "four stores in one partition" in d.text() and "step 2 of 8" in d.text()
         assert "Have the class vote before any client writes." in d.text()
         assert "the answer: two" in d.text() and "The left side writes B." in d.text()
-        tell(LecturePlace("", course=str(courses.find("cap")), part=0))
+        publish(LecturePlace("", course=str(courses.find("cap")), part=0))
         await d.until(lambda: "part 1 of 8, 0′ to 3′" in d.text())
         assert "then ABD: majority quorums intersect" in d.text()
-        tell(LecturePlace("", course=str(courses.find("cap")), part=7))
+        publish(LecturePlace("", course=str(courses.find("cap")), part=7))
         await d.until(lambda: "37′ to 40′" in d.text())
         await d.press("r")
         assert " 37:" in d.text()

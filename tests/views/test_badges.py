@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from playground.protocol.detector import classes
 from playground.session import oracle
-from playground.session.oracle import Witness, scenes
+from playground.session.oracle import DetectorChecker, scenes
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain
@@ -29,7 +29,7 @@ def whole(session: Session) -> tuple[str, ...]:
 @given(st.lists(st.sampled_from(LINES), max_size=12))
 def test_a_witness_keeps_up_with_all_that_is_done_and_undone(lines: list[str]) -> None:
     run = played("detectors/scripted")
-    witness = Witness(run.history)
+    witness = DetectorChecker(run.history)
     for line in lines:
         try:
             run.say(line)
@@ -40,7 +40,7 @@ def test_a_witness_keeps_up_with_all_that_is_done_and_undone(lines: list[str]) -
 
 def test_a_mistake_leaves_only_what_may_make_mistakes() -> None:
     run = played("detectors/scripted", "leader * p1")
-    witness = Witness(run.history)
+    witness = DetectorChecker(run.history)
     assert plain(badges(witness.classes() or ())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
     run.say("suspect p1 p2")
     assert plain(badges(witness.classes() or ())).endswith("✗P ✓S ✗◇P ✓◇S ✓Ω ")
@@ -53,9 +53,9 @@ def test_a_witness_that_would_have_to_hear_too_much_says_nothing(
 ) -> None:
     run = played("detectors/scripted", "leader * p1", "leader * p2", "crash p3")
     monkeypatch.setattr(oracle, "PATIENCE", 3)
-    assert Witness(run.history).classes() is None
+    assert DetectorChecker(run.history).classes() is None
 
 
 def test_where_there_is_no_detector_nothing_is_said_of_one() -> None:
-    assert not Witness(played("consensus/paxos").history).needed
-    assert Witness(played("consensus/omega_consensus").history).needed
+    assert not DetectorChecker(played("consensus/paxos").history).needed
+    assert DetectorChecker(played("consensus/omega_consensus").history).needed

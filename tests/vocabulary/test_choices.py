@@ -27,7 +27,7 @@ from playground.search.faults import Faults
 from playground.search.liveness.livelock import livelock
 from playground.search.result import Bounds
 from playground.session.session import Session
-from playground.session_search.find import valence, way_to
+from playground.session_search.find import path_to, valence
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.simulation.simulate import Plan, simulate
@@ -121,7 +121,7 @@ def test_a_coin_can_still_decide_otherwise() -> None:
 
 def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
     run = played(BEN_OR)
-    found = way_to(run, run.protocol.property("decided"), SearchOptions(asks=asks(run), timers=0))
+    found = path_to(run, run.protocol.property("decided"), SearchOptions(asks=asks(run), timers=0))
     assert [line for line in found.trace if line.startswith("choose")] in (
         ["choose p1 Coin side=0", "choose p2 Coin side=0"],
         ["choose p2 Coin side=0", "choose p1 Coin side=0"],

@@ -14,7 +14,7 @@ from playground.search import search
 from playground.search.engine import run
 from playground.search.errors import SearchError
 from playground.search.faults import Faults
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.session_search.search_inputs import asks
 from playground.session_search.search_options import SearchOptions
 from playground.simulation.outline import outline
@@ -89,7 +89,7 @@ def test_a_busy_client_is_asked_nothing_which_saves_most_states() -> None:
 
 def test_the_workload_of_a_search_is_the_programs() -> None:
     run = session(PLACE)
-    found = hunt(run, SearchOptions(asks=asks(run)))
+    found = find_violation(run, SearchOptions(asks=asks(run)))
     assert found.result.complete and found.result.violation is None
     assert "Client.read on Read" not in found.never_taken()
 

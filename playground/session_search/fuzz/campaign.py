@@ -18,7 +18,7 @@ from playground.search.exhaustive.breadth_first import without_gc
 from playground.search.sampling.fuzzer import LATER_BATCHES, Effort, Tally
 from playground.session.session import Session
 from playground.session_search.cluster_search import reached
-from playground.session_search.find import in_a_sentence
+from playground.session_search.find import as_bad_input
 from playground.session_search.fuzz import batches
 from playground.session_search.fuzz.finding import confirmed, scratch
 from playground.session_search.fuzz.planning import Scope, faults
@@ -72,7 +72,7 @@ def fuzz(
     start, healing = scratch(session), (Heal(),) if session.world.cuts else ()
     for action in healing:  # runs make their own partitions, and goals need this one to end
         start.history.do(action)
-    with in_a_sentence(scratch(session), healing), without_gc():
+    with as_bad_input(scratch(session), healing), without_gc():
         campaign = _Campaign(start, scope, budget, progress)
         campaign.run()
         effort, failure = campaign.tally.effort, campaign.tally.failure

@@ -17,7 +17,7 @@ from playground.search.sampling.shrinker import Shrinker
 from playground.search.traces.causality import reordered
 from playground.session.session import Session
 from playground.session.verdicts import Blame, blame, promised
-from playground.session_search.counterexample import follow, lines, told
+from playground.session_search.counterexample import follow, lines, narration
 from playground.session_search.fuzz.liveness import is_dead_end, live_run
 from playground.text.english import listed
 from playground.text.property_names import verdict_phrase
@@ -138,14 +138,14 @@ def _violation(session: Session, name: str, actions: tuple[Action, ...], minimal
             f"{name} was violated in a run but not in its replay; is it deterministic?"
         )
     violated = session.protocol.property(name)
-    trace, sentences = tuple(lines(session, steps)), tuple(told(session, steps))
+    trace, sentences = tuple(lines(session, steps)), tuple(narration(session, steps))
     cause = blame(session.state, violated, broken)
     return Finding("safety", violated, broken.why, cause, trace, sentences, minimal, session)
 
 
 def _stall(session: Session, stall: Stall, minimal: bool) -> Finding | None:
     steps = follow(session, stall.faulty)
-    trace, sentences = lines(session, steps), told(session, steps)
+    trace, sentences = lines(session, steps), narration(session, steps)
     # The retries have ruled out a lost request; a counterexample reads better without them.
     retried = live_run(scratch(session), stall)
     live = retried and live_run(session, stall._replace(requests=stall.requests[:1]))

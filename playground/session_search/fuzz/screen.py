@@ -9,11 +9,11 @@ from math import inf
 from playground.core import Ask
 from playground.search.result import Progress
 from playground.session.session import Session
-from playground.session_search.counterexample import lines, told
+from playground.session_search.counterexample import lines, narration
 from playground.session_search.failing_run import FailingRun
 from playground.session_search.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.session_search.fuzz.planning import Scope
-from playground.session_search.search_report import SearchReport, troubled
+from playground.session_search.search_report import SearchReport, exception_report
 from playground.session_search.search_request import SearchRequest, usual
 
 SHOWN = 60
@@ -38,7 +38,7 @@ def fuzz_report(
     try:
         result = fuzz(session, scope, Budget(inf if seconds is None else seconds), relay)
     except FailingRun as failing:
-        report = troubled(failing)
+        report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
     found = result.violation
     if found is None:
@@ -53,6 +53,6 @@ def fuzz_report(
         found.headline(),
         (found.assessment(), result.summary()),
         tuple(lines(found.session, steps)),
-        tuple(told(found.session, steps)),
+        tuple(narration(found.session, steps)),
         found.blame.bug,
     )

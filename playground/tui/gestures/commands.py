@@ -134,7 +134,7 @@ class Commands(Part):
         work = long_run.LongTask(
             f"{len(lines):,} commands",
             total,
-            long_run.carry_out(
+            long_run.execute_all(
                 self.play.opened.session, commands, lambda _, error: refused.append(error.sentence)
             ),
         )
@@ -197,7 +197,7 @@ class Commands(Part):
     def run_until(self, condition: str) -> str | None:
         """Run until a condition holds. Return the error message if it is known quickly."""
         ahead = until.looking(self.play.opened.session, condition)
-        looking = long_run.LongTask(f"until {condition}", until.PATIENCE, ahead)
+        looking = long_run.LongTask(f"until {condition}", until.MAX_STEPS, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
 
     @cached_property

@@ -135,7 +135,7 @@ class Searching(Part):
             return f"⌕ {seen.states:,}" if seen else "⌕ …"
         if seen and self._search.aim.verb == "fuzz":
             return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
-        return f"⌕ {search_report.underway(seen) if seen else 'starting'} · esc stops"
+        return f"⌕ {search_report.progress_text(seen) if seen else 'starting'} · esc stops"
 
     def moment(self) -> job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
@@ -228,7 +228,7 @@ def answer_page(answer: SearchReport) -> list[Item]:
             "steps through it. Or choose a step:",
         )
         items += [pick_screen.Item(()), pick_screen.Item(how, "0", 2)]
-    for number, (command, text) in enumerate(zip(answer.lines, answer.told, strict=True), 1):
+    for number, (command, text) in enumerate(zip(answer.lines, answer.sentences, strict=True), 1):
         head = line((f"{number:>3} ", "now"), (visible(command), "code"))
         items.append(pick_screen.Item(head, str(number), 4))
         items.append(pick_screen.Item(line("    ", (visible(text), "dim")), str(number), 4))

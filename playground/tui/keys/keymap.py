@@ -44,7 +44,7 @@ def keymap(config: Config) -> dict[str, str]:
     established = {action.name for screen in screens for action in screen if not action.yields}
     fallbacks = dict.fromkeys(known - established, "") | FALLBACKS
     found: dict[str, str] = {}
-    for name, keys in config.wishes.items():
+    for name, keys in config.bindings.items():
         if name not in known:
             raise wrong(unknown("action", name, sorted(known)), *config.place_of(name))
         found[name] = ",".join(_key(config, name, key) for key in _each(config, name, keys))
@@ -57,7 +57,7 @@ def keymap(config: Config) -> dict[str, str]:
         for key in keys.split(","):
             others = _owners(screens, found, name, key)
             found |= {o: fallbacks[o] for o in others if o in fallbacks and o not in found}
-    for name in config.wishes:
+    for name in config.bindings:
         checked: Sequence[Sequence[UserAction]] = screens
         if name in established:
             strict = any(a.name == name for screen in STRICT for a in screen)

@@ -12,7 +12,7 @@ from textual.binding import BindingType
 from textual.widget import AwaitMount
 
 from playground.session.events import StepRecord
-from playground.session.oracle import Witness
+from playground.session.oracle import DetectorChecker
 from playground.session.state import State
 from playground.session.verdicts import Word
 from playground.text.styled_text import Line, line, visible
@@ -107,7 +107,7 @@ class Play(QuizScreen):
         self._effect: tuple[State, int | None, int, int, tuple[int, int]] | None = None
         self._pids = opened.session.world.rules.pids
         self._views = NodeViews()
-        self._witness = Witness(opened.session.history)
+        self._witness = DetectorChecker(opened.session.history)
         self._typing: AwaitMount | None = None
 
     def __getattr__(self, name: str) -> Any:

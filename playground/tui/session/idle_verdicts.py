@@ -10,7 +10,7 @@ from textual.screen import Screen
 from textual.timer import Timer
 
 from playground.session.state import State
-from playground.session.verdicts import Slowly, Word
+from playground.session.verdicts import Incremental, Word
 from playground.tui.session.open_session import OpenSession
 
 IDLE = 0.15
@@ -46,7 +46,7 @@ class IdleVerdicts:
             self._timer.stop()
             self._timer = None
 
-    def _compute(self, state: State, slowly: Slowly[dict[str, Word]]) -> None:
+    def _compute(self, state: State, slowly: Incremental[dict[str, Word]]) -> None:
         """Compute for one time slice, and schedule the next unless the state has changed."""
         self._timer = None
         until = perf_counter() + SLICE

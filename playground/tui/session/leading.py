@@ -6,7 +6,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace
-from playground.lecture.place import LecturePlace, Look, tell
+from playground.lecture.place import LecturePlace, Look, publish
 from playground.side_by_side.compare import SideBySide
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
@@ -16,7 +16,7 @@ USUAL = Look()
 
 
 def lead_page(part: CoursePlace) -> None:
-    tell(_place(part, None))
+    publish(_place(part, None))
 
 
 def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = USUAL) -> None:
@@ -26,13 +26,13 @@ def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = 
     if script is not None:
         done, left = script.done, script.left
         if left is not None:
-            done = sum(taken.stop <= left + 1 for taken, _ in script.told)
+            done = sum(taken.stop <= left + 1 for taken, _ in script.executed)
         place = place._replace(step=done, diverged=left is not None)
     if opened.journal.writing:
         with suppress(OSError):
             journal = opened.journal.path
             place = place._replace(journal=str(journal), size=journal.stat().st_size)
-    tell(place._replace(since=since, look=look))
+    publish(place._replace(since=since, look=look))
 
 
 def lead_lanes(
@@ -40,7 +40,9 @@ def lead_lanes(
 ) -> None:
     done = lanes.done if narrator.left is None else narrator.left
     detour = tuple("" if turn.complete else turn.heading for turn in lanes.turns[done:])
-    tell(_asking(_place(part, lanes.path), narrator)._replace(step=done, detour=detour, look=look))
+    publish(
+        _asking(_place(part, lanes.path), narrator)._replace(step=done, detour=detour, look=look)
+    )
 
 
 def _place(part: CoursePlace | None, script: Path | None) -> LecturePlace:

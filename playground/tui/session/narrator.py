@@ -86,14 +86,16 @@ class ScriptNarrator(Questions):
     def found_more(self) -> bool:
         """Whether the search's trace has another step."""
         done = self.walked
-        return self.trail is not None and done is not None and done < len(self.trail.answer.told)
+        return (
+            self.trail is not None and done is not None and done < len(self.trail.answer.sentences)
+        )
 
     @property
     def place(self) -> str:
         """The position in the trace or the script, such as "3 of 8"; "" without either."""
         playback = self._opened.playback
         if self.trail is not None and (done := self.walked) is not None:
-            return f"{done} of {len(self.trail.answer.told)}"
+            return f"{done} of {len(self.trail.answer.sentences)}"
         return f"{playback.done} of {playback.total}" if playback and playback.total else ""
 
     @property
@@ -374,9 +376,9 @@ def promise(protocol: ProtocolFile) -> list[Line]:
 
 def trace_lines(answer: SearchReport, done: int) -> list[Line]:
     """Describe a position in a search's trace: the last step and the next one."""
-    total = len(answer.told)
+    total = len(answer.sentences)
     head = line((visible(answer.head), "bad" if answer.bug else "strong"))
-    lines = [prose(answer.told[done - 1])] if done else [head]
+    lines = [prose(answer.sentences[done - 1])] if done else [head]
     if done < total:
         following = (visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]

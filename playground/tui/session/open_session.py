@@ -206,7 +206,7 @@ class OpenSession:
         from playground.scripts.save import saving
 
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
-        script = self.playback.told if self.playback else []
+        script = self.playback.executed if self.playback else []
         title = self.title.removesuffix(CONTINUED)
         solves = self.playback.file.solves if self.playback else ""
         yield from saving(self.session, path, f"{title}{CONTINUED}", lesson, script, solves)
@@ -216,7 +216,7 @@ class OpenSession:
     def began(self) -> int:
         """The step after which the last command or scripted step began, even after a resume."""
         here = self.session.state.step
-        script = self.playback.told if self.playback else []
+        script = self.playback.executed if self.playback else []
         steps = [taken[0] - 1 for taken, _ in script if taken and taken[-1] == here]
         return max(steps or [end for end in self.session.ends() if end < here], default=0)
 

@@ -141,7 +141,7 @@ class SpaceTime(CursorLines):
         """Return a title and a description of the highlighted row."""
         if self.size_of_row == 1:
             event, before = self.step_log[self.step].event, self.step_log.state(self.step - 1)
-            action = self._session.history.deed(self.step)
+            action = self._session.history.action(self.step)
             return f"step {self.step}", past_lines(event, before, action, columns)
         span = self._span(self.cursor)
         return f"steps {span.first} to {span.last}", span_lines(span, self.lanes.pids)

@@ -17,16 +17,16 @@ from playground.session.transitions import CrashInStep
 from playground.values import Map, replace
 
 
-def count_lies(history: History, first: int, last: int) -> int:
+def count_forgeries(history: History, first: int, last: int) -> int:
     """Count the messages forged after step `first` by strategies that were chosen since."""
     honest: dict[Pid, Role] = {}
-    lies: dict[int, int] = {}
+    forged: dict[int, int] = {}
     world = history.at(first).world
     before = world
     for step, result in history.walk(first + 1, last):
         action = result.action
-        if isinstance(history.deed(step), CrashInStep):  # repeats the previous step, cut short
-            lies.pop(step - 1, None)
+        if isinstance(history.action(step), CrashInStep):  # repeats the previous step, cut short
+            forged.pop(step - 1, None)
         else:
             before = replace(world, nodes=world.nodes | honest, crash_points=Map())
         world = result.state.world
@@ -38,10 +38,10 @@ def count_lies(history: History, first: int, last: int) -> int:
             try:
                 expected = perform(before, action)
             except CannotStep:  # the honest code has no such step
-                lies[step] = sent.total()
+                forged[step] = sent.total()
                 continue
-            lies[step] = (sent - Counter(expected.sent)).total()
+            forged[step] = (sent - Counter(expected.sent)).total()
             for pid in honest:
                 node = expected.world.nodes[pid]
                 honest[pid] = forgotten(node) if pid in world.down else node
-    return sum(lies.values())
+    return sum(forged.values())
