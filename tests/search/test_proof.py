@@ -43,7 +43,7 @@ def space_of(monkeypatch, name, setup, options):
         return real(world, (), faults, Bounds(depth=0))
 
     monkeypatch.setattr(driver, "run", note)
-    find.hunt(run, replace(options, asks=asks(run)))
+    find.find_violation(run, replace(options, asks=asks(run)))
     return spaces[0]
 
 
@@ -106,7 +106,7 @@ def test_a_proof_that_is_paused_again_and_again_comes_to_the_same(monkeypatch):
 def test_a_search_that_is_cut_off_says_why_there_is_no_proof(name, memory, why):
     run = session(name)
     options = SearchOptions(asks=asks(run), bounds=Bounds(states=20, memory=memory))
-    result = find.hunt(run, options).result
+    result = find.find_violation(run, options).result
     assert (result.outcome, result.no_proof) == ("bounded", why)
 
 

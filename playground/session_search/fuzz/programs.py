@@ -15,7 +15,7 @@ from playground.search.errors import Stopped
 from playground.search.sampling.fuzzer import Effort
 from playground.session.session import Session
 from playground.session.verdicts import blame
-from playground.session_search.counterexample import follow, lines, told
+from playground.session_search.counterexample import follow, lines, narration
 from playground.session_search.fuzz.campaign import FuzzProgress
 from playground.session_search.fuzz.finding import Finding, scratch
 from playground.session_search.fuzz.result import FuzzResult, Reason
@@ -144,7 +144,7 @@ class _Campaign:
         session = scratch(self._start)
         last = follow(session, failure.actions).stop
         steps = range(self._session.state.step + 1, last)
-        trace, sentences = lines(session, steps), told(session, steps)
+        trace, sentences = lines(session, steps), narration(session, steps)
         if failure.finish:
             session.say("finish")
             trace, sentences = [*trace, "finish"], [*sentences, FINISH]
