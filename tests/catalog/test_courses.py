@@ -1,4 +1,4 @@
-"""Courses: what ships is whole, and what is wrong in one's own is told with its place."""
+"""Bundled courses are complete, and errors in a user's course are reported with their location."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from playground.catalog.scenarios import find
 from playground.text.errors import BadInput
 
 WORDS = 95
-"""More do not fit on a small screen."""
+"""The most words that fit on a small screen."""
 
 
 def test_all_parts_of_the_courses_are_there_and_their_pages_short() -> None:
@@ -39,7 +39,7 @@ def test_a_scenario_is_followed_by_the_next_part_of_a_course_that_has_it() -> No
         ('title = "Hello"', "c.toml:2:1: a part needs exactly one of play and text"),
     ],
 )
-def test_what_is_wrong_in_a_course_is_told_with_its_place(
+def test_what_is_wrong_in_a_course_is_reported_with_its_place(
     part: str, told: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(tmp_path)

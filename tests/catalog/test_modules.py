@@ -1,4 +1,4 @@
-"""Facts about protocol files and those beside them."""
+"""Importing protocol files and their sibling modules."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_a_namesake_in_another_folder_is_another_file(tmp_path: Path) -> None:
     assert found == [1, 2, 1]
 
 
-def test_a_mistake_in_the_file_beside_is_told_with_its_place(tmp_path: Path) -> None:
+def test_a_mistake_in_the_file_beside_is_reported_with_its_place(tmp_path: Path) -> None:
     written(tmp_path, upper="import lower", lower="\nnumber = = 2")
     with pytest.raises(BadInput, match=r"lower\.py:2:.*not valid Python"):
         from_file(tmp_path / "upper.py")

@@ -1,4 +1,4 @@
-"""What other packages bring: protocols, scenarios and comparisons, found as ours are."""
+"""Protocols, scenarios and comparisons from other packages are found like the bundled ones."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def test_a_protocol_has_a_title_and_a_short_name() -> None:
     assert load("shout").name == load("rings/shout").name == "rings/shout"
 
 
-def test_a_broken_one_is_told_and_ends_nothing() -> None:
+def test_a_broken_plugin_is_reported_and_not_fatal() -> None:
     with pytest.raises(BadInput, match=r"broken is broken: pglab\.broken can't be imported"):
         load("broken")
 

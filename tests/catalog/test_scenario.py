@@ -1,4 +1,4 @@
-"""Scenario files: what they say, and how they are told that they are wrong."""
+"""Parsing scenario files, and the errors for invalid ones."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def test_a_code_page_is_named_as_what_is_wrong(tmp_path: Path) -> None:
         load(path)
 
 
-def test_the_model_is_the_protocols_but_for_what_the_scenario_says() -> None:
+def test_a_scenario_overrides_only_the_model_keys_it_gives() -> None:
     model = playback(DUEL).session.world.rules.model
     assert model.links == ("lossy",) and model.crashes == 1
     assert (
@@ -152,7 +152,7 @@ def ended(source: str) -> Playback:
 
 
 @pytest.mark.parametrize(("source", "sentence", "line"), BAD, ids=[b[1] for b in BAD])
-def test_bad_input_is_told_with_its_line(source: str, sentence: str, line: int) -> None:
+def test_bad_input_is_reported_with_its_line(source: str, sentence: str, line: int) -> None:
     with pytest.raises(BadInput) as error:
         ended(source)
     assert sentence in str(error.value)
@@ -164,7 +164,7 @@ def test_a_scenario_that_is_missing_a_key_names_it() -> None:
         playback('title = "x"')
 
 
-def test_a_file_that_is_no_text_is_told(tmp_path: Path) -> None:
+def test_a_file_that_is_no_text_is_reported(tmp_path: Path) -> None:
     path = tmp_path / "x.toml"
     path.write_bytes(b"\x89PNG\r\n\x1a\n")
     with pytest.raises(BadInput, match="not UTF-8"):

@@ -1,4 +1,4 @@
-"""The command line, called as a person calls it; in this process where that shows the same."""
+"""Fixtures that run the command line, in this process where that makes no difference."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ Cli = Callable[..., Ran]
 
 @pytest.fixture
 def cli(capfd: pytest.CaptureFixture[str]) -> Cli:
-    """Runs a command line here; what it writes goes to no terminal."""
+    """Run a command line in this process, without a terminal."""
 
     def call(*arguments: str | Path) -> Ran:
         status = run([str(a) for a in arguments])
@@ -50,7 +50,7 @@ def environment(**more: str) -> dict[str, str]:
 
 
 def process(*arguments: str, cwd: Path | None = None, **env: str) -> Ran:
-    """Runs a command line in a process of its own, without a terminal."""
+    """Run a command line in a new process, without a terminal."""
     done = subprocess.run(
         [sys.executable, "-m", "playground", *arguments],
         cwd=cwd, env=environment(**env), capture_output=True, text=True, stdin=subprocess.DEVNULL,
@@ -61,14 +61,14 @@ def process(*arguments: str, cwd: Path | None = None, **env: str) -> Ran:
 
 @pytest.fixture
 def echo(cli: Cli, tmp_path: Path) -> Path:
-    """A protocol of one's own."""
+    """A user's protocol, created from the template."""
     cli("new", "protocol", tmp_path / "my_echo")
     return tmp_path / "my_echo.py"
 
 
 @pytest.fixture
 def echo_wrong(echo: Path) -> Path:
-    """The same with a slip: the server answers something else."""
+    """The template protocol with a bug: the server sends a wrong reply."""
     text = echo.read_text(encoding="utf-8")
     slip = text.replace("self.send(Answer(text), to=src)", 'self.send(Answer("no"), to=src)')
     assert slip != text

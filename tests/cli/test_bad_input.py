@@ -21,7 +21,7 @@ expect = { "p1.n" = "(1, p1)" }
 
 
 def refused(ran: Ran) -> str:
-    """The one sentence."""
+    """Check that a command was refused, and return its error message."""
     [line] = ran.err.splitlines()
     assert ran.status == 2
     assert line.startswith("playground: ")
@@ -87,7 +87,7 @@ def refused(ran: Ran) -> str:
         ("--resum", "no such option: --resum"),
     ],
 )
-def test_a_slip_is_told_with_the_nearest_right_thing(cli: Cli, arguments: str, words: str) -> None:
+def test_a_typo_is_reported_with_the_closest_name(cli: Cli, arguments: str, words: str) -> None:
     ran = cli(*arguments.split())
     assert ran.out == ""
     assert words in refused(ran)
@@ -104,7 +104,7 @@ def test_a_slip_is_told_with_the_nearest_right_thing(cli: Cli, arguments: str, w
         ("p1 Propose value=" + 1000 * "(", "nested more than 50 levels deep"),
     ],
 )
-def test_a_slip_in_an_ask_is_told(cli: Cli, ask: str, words: str) -> None:
+def test_a_mistake_in_an_ask_is_reported(cli: Cli, ask: str, words: str) -> None:
     assert words in refused(cli("simulate", "paxos", "--ask", ask))
 
 
@@ -122,7 +122,7 @@ def test_a_slip_in_an_ask_is_told(cli: Cli, ask: str, words: str) -> None:
         ('{ "p1.n" = "(1, p1)" }', "3", ":8:", "expected"),
     ],
 )
-def test_a_slip_in_a_scenario_is_told_with_its_place(
+def test_a_mistake_in_a_scenario_is_reported_with_its_place(
     cli: Cli, tmp_path: Path, was: str, now: str, place: str, words: str
 ) -> None:
     path = tmp_path / "lesson.toml"
@@ -141,7 +141,7 @@ def test_a_slip_in_a_scenario_is_told_with_its_place(
         ("Prepare p1>*", "Prepare p1>a9", "unknown node 'a9'"),
     ],
 )
-def test_a_line_that_can_not_be_done_is_told_with_its_place(
+def test_a_line_that_can_not_be_done_is_reported_with_its_place(
     cli: Cli, tmp_path: Path, was: str, now: str, words: str
 ) -> None:
     path = tmp_path / "lesson.toml"
@@ -168,7 +168,7 @@ def test_check_validates_comparisons_too(cli: Cli, tmp_path: Path) -> None:
     assert "did you mean crash?" in refused(cli("check", path))
 
 
-def test_a_misspelt_name_is_told_before_anything_is_played(cli: Cli) -> None:
+def test_a_misspelt_name_is_reported_before_anything_is_played(cli: Cli) -> None:
     ran = cli("play", "px_happy", "px_hapy")
     assert ran.out == "" and "did you mean px_happy?" in refused(ran)
 
@@ -192,7 +192,7 @@ def test_check_knows_comparisons_by_name_and_by_their_lanes(cli: Cli, tmp_path: 
     assert "is a comparison" in refused(cli("play", path))
 
 
-def test_a_file_that_is_no_text_is_told(cli: Cli, tmp_path: Path) -> None:
+def test_a_file_that_is_no_text_is_reported(cli: Cli, tmp_path: Path) -> None:
     path = tmp_path / "picture.toml"
     path.write_bytes(b"\x89PNG\xff")
     assert "not UTF-8" in refused(cli("check", path))
@@ -203,7 +203,7 @@ def test_a_folder_is_no_scenario(cli: Cli, tmp_path: Path) -> None:
     refused(cli("play", tmp_path / "folder.toml"))
 
 
-def test_a_handler_that_raises_is_told_with_its_line(cli: Cli, echo: Path) -> None:
+def test_a_handler_that_raises_is_reported_with_its_line(cli: Cli, echo: Path) -> None:
     slip = echo.read_text().replace("self.send(Answer(text), to=src)", "self.nothing()")
     echo.write_text(slip)
     said = refused(cli("simulate", echo))
@@ -225,21 +225,21 @@ def test_a_protocol_can_not_end_the_playground(cli: Cli, echo: Path) -> None:
     assert f"{echo}:1: importing it raised SystemExit: 4" in refused(cli("explain", echo))
 
 
-def test_a_property_that_raises_is_told_with_its_line(cli: Cli, echo: Path) -> None:
+def test_a_property_that_raises_is_reported_with_its_line(cli: Cli, echo: Path) -> None:
     slip = echo.read_text().replace("asked = {(pid, wonder.text)", "asked = {(pid, wonder.txt)")
     assert slip != echo.read_text()
     echo.write_text(slip)
     assert f"{echo}:" in refused(cli("simulate", echo))
 
 
-def test_a_protocol_that_is_no_python_is_told_with_its_line(cli: Cli, echo: Path) -> None:
+def test_a_protocol_that_is_no_python_is_reported_with_its_line(cli: Cli, echo: Path) -> None:
     echo.write_text("def setup(:\n")
     assert f"{echo}:1:" in refused(cli("explain", echo))
     echo.write_text("x = 1\n")
     assert "it defines no setup()" in refused(cli("explain", echo))
 
 
-def test_a_protocol_that_can_not_be_imported_is_told_with_its_line(
+def test_a_protocol_that_can_not_be_imported_is_reported_with_its_line(
     cli: Cli, echo: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     text = echo.read_text(encoding="utf-8").replace("def ask_again(", "def recover(")
@@ -266,7 +266,7 @@ def test_a_protocol_that_can_not_be_imported_is_told_with_its_line(
         ("@eventually(sees=[questions, answers])", "@eventually()", "is not in its `sees`"),
     ],
 )
-def test_a_slip_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(
+def test_a_mistake_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(
     cli: Cli, echo: Path, right: str, wrong: str, words: str
 ) -> None:
     text = echo.read_text()
@@ -275,7 +275,7 @@ def test_a_slip_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(
     assert words in refused(cli("simulate", echo))
 
 
-def test_a_slip_in_a_known_bug_is_told(cli: Cli, echo: Path) -> None:
+def test_a_mistake_in_a_known_bug_is_reported(cli: Cli, echo: Path) -> None:
     head = (
         f"from {echo.stem} import Question, Server\nfrom playground.protocol import breaks, upon\n"
     )
@@ -294,7 +294,7 @@ def test_what_is_there_is_not_overwritten(cli: Cli, echo: Path) -> None:
     assert echo.read_text() == before
 
 
-def test_an_output_file_that_can_not_be_written_is_told(cli: Cli, tmp_path: Path) -> None:
+def test_an_output_file_that_can_not_be_written_is_reported(cli: Cli, tmp_path: Path) -> None:
     there = tmp_path / "no" / "run.json"
     said = refused(cli("export", "px_happy", "--to", "json", "-o", there))
     assert f"{there} can't be written" in said

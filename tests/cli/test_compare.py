@@ -20,7 +20,7 @@ def test_every_comparison_reads_well(cli: Cli, name: str) -> None:
     assert "$" not in ran.out and "()" not in ran.out and ".." not in ran.out
 
 
-def test_the_cap_tour_ends_with_a_table_of_who_was_served_and_told_right(cli: Cli) -> None:
+def test_the_cap_tour_ends_with_a_table_of_availability_and_consistency(cli: Cli) -> None:
     said = cli(*TOUR).out
     assert "side 1 (w1 S1 S2 r1): not available, consistent.\n" in said
     assert "side 1 (p1 p2): available, not consistent (p2).\n" in said
@@ -35,12 +35,12 @@ def test_the_cap_tour_ends_with_a_table_of_who_was_served_and_told_right(cli: Cl
     assert re.split(r"  +", table.splitlines()[1])[1:] == cells
 
 
-def test_sides_of_lanes_that_are_alike_are_told_without_names(cli: Cli) -> None:
+def test_sides_of_lanes_that_are_alike_are_reported_without_names(cli: Cli) -> None:
     second = cli(*TOUR, "abd_mwmr", "causal_store", "rowaa").out.split("\n\n")[2]
     assert "They are alike" in second and "    side 2: available." in second
 
 
-def test_for_programs_each_side_and_each_client_is_told(cli: Cli) -> None:
+def test_for_programs_each_side_and_each_client_is_reported(cli: Cli) -> None:
     told = cli(*TOUR, "--json").json
     assert told["verdict"] == "pass" and set(told["lanes"]) == set(told["steps"][0]["lanes"])
     ends = [lane["agreed"] for lane in told["steps"][-1]["lanes"].values()]

@@ -1,4 +1,4 @@
-"""What programs may rely on: the JSON of play and simulate, and the exit statuses."""
+"""The stable interface for programs: the JSON of play and simulate, and the exit statuses."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ decided = "open"
 
 @pytest.fixture
 def wrong(tmp_path: Path) -> Path:
-    """A scenario that expects what is not so."""
+    """A scenario with an expectation that fails."""
     path = tmp_path / "wrong.toml"
     path.write_text(WRONG)
     return path
@@ -44,7 +44,7 @@ def test_play_prints_one_object_with_everything_that_happened(cli: Cli) -> None:
     assert ran.json["cost"]["total"] == 15
 
 
-def test_an_event_tells_action_message_and_fields(cli: Cli) -> None:
+def test_an_event_reports_action_message_and_fields(cli: Cli) -> None:
     events = cli("play", "px_happy", "--json").json["events"]
     assert events[0] == {
         "n": 1, "action": "ask", "id": None, "kind": "Propose", "src": None, "dst": "p1",
@@ -116,7 +116,7 @@ def test_n_acceptors_and_one_proposer_cost_5n_messages(cli: Cli, acceptors: int)
     assert cost["total"] == 5 * acceptors
 
 
-def test_several_runs_tell_least_median_and_most(cli: Cli) -> None:
+def test_several_runs_report_minimum_median_and_maximum(cli: Cli) -> None:
     ran = cli(
         "simulate", "paxos", "--runs", "5", "--seed", "10", "--schedule", "random",
         "--loss", "0.2", "--duplicate", "0.2", "--json",

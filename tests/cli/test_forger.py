@@ -1,4 +1,4 @@
-"""The forger's matrix: what one forged message can break, and that a check of who sent it helps."""
+"""One forged message can violate a property, and authentication prevents that."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ MATRIX = {
     "synchronous/om": ("IC2", ("--ask", "c Command value=ATTACK")),
     "synchronous/sm": ("IC2", ("--ask", "c Command value=ATTACK", "--corrupt", "l2")),
 }
-"""For each protocol a property that its forgeries can break, and what else it takes."""
+"""For each protocol, a property that its forgeries can violate, and the options needed."""
 SIZES = {"detectors/heartbeat": 2, "synchronous/om": 3}
-"""Three generals bear no liar, so one forgery is one too many."""
+"""Three generals tolerate no traitor, so one forgery is enough."""
 
 
 def searched(cli: Cli, tmp_path: Path, protocol: str, auth: str) -> tuple[bool, list[str]]:
-    """Was the property broken, and what was outside?"""
+    """Return whether the property was violated, and the assumptions that the run violated."""
     broken, options = MATRIX[protocol]
     size = f"[setup]\nn = {SIZES[protocol]}\n" if protocol in SIZES else ""
     path = tmp_path / "forged.toml"
@@ -39,7 +39,7 @@ def searched(cli: Cli, tmp_path: Path, protocol: str, auth: str) -> tuple[bool, 
 
 @pytest.mark.parametrize("auth", ["none", "channel"])
 @pytest.mark.parametrize("protocol", [name for name in MATRIX if name != "synchronous/sm"])
-def test_where_nobody_checks_who_speaks_one_forgery_does_harm(
+def test_without_authentication_one_forgery_violates_a_property(
     cli: Cli, tmp_path: Path, protocol: str, auth: str
 ) -> None:
     broken, outside = searched(cli, tmp_path, protocol, auth)
@@ -48,8 +48,8 @@ def test_where_nobody_checks_who_speaks_one_forgery_does_harm(
 
 @pytest.mark.parametrize("auth", ["mac", "sig"])
 @pytest.mark.parametrize("protocol", list(MATRIX))
-def test_where_a_tag_tells_who_speaks_it_does_none(
+def test_with_authentication_a_forgery_is_harmless(
     cli: Cli, tmp_path: Path, protocol: str, auth: str
 ) -> None:
-    if (protocol, auth) != ("synchronous/sm", "mac"):  # what others have said needs a signature
+    if (protocol, auth) != ("synchronous/sm", "mac"):  # a relayed order needs a signature
         assert searched(cli, tmp_path, protocol, auth) == (False, [])

@@ -1,4 +1,4 @@
-"""Challenges: their pars are proven, and solutions are judged by what they do."""
+"""Challenges: their pars are verified, and solutions are graded by replay."""
 
 from __future__ import annotations
 
@@ -126,7 +126,7 @@ def task(challenge, goal):
         (0, "silent", ""),
     ],
 )
-def test_the_lies_of_a_strategy_count_as_forgeries(budget, strategy, why):
+def test_messages_that_a_strategy_alters_count_as_forgeries(budget, strategy, why):
     generals = task("silent_lieutenant", f"search IC2 traitors=1 forgeries={budget}")
     lines = ["ask c Command value=ATTACK", f"corrupt l1 {strategy}", "finish"]
     assert generals.grade(lines).wrong == why

@@ -114,7 +114,7 @@ def test_the_first_state_decides(cli: Cli, tmp_path: Path) -> None:
 
 
 def test_what_is_not_known_in_time_gives_3(cli: Cli, tmp_path: Path) -> None:
-    """Forty transactions at once, and an answer that only a search of all their orders refutes."""
+    """Use forty concurrent transactions and a response that only an exhaustive search refutes."""
     entries = [f"{i} :invoke :txn [[:write {i % 5} {i}]]\n" for i in range(40)]
     entries += [f"{i} :ok :txn [[:write {i % 5} {i}]]\n" for i in range(40)]
     entries += ["0 :invoke :txn [[:read 0 nil]]\n", "0 :ok :txn [[:read 0 99]]\n"]
@@ -228,7 +228,7 @@ def test_strict_accepts_nil_from_an_emptied_queue(cli, tmp_path):
 
 
 @pytest.mark.parametrize(("result", "model"), [("[0 1]", "counter"), ("[0 [1]]", "set")])
-def test_keyed_counters_and_sets_are_told_apart(cli, tmp_path, result, model):
+def test_keyed_counters_and_sets_are_distinguished(cli, tmp_path, result, model):
     path = sequential(tmp_path, ("add", "[0 1]", "[0 1]"), ("read", "[0 nil]", result))
     ran = cli("lincheck", path, "--json")
     assert (ran.status, ran.json["model"]) == (0, model)

@@ -1,4 +1,4 @@
-"""However a scenario is damaged, it is fine or refused in sentences: nothing raises."""
+"""A damaged scenario is either accepted or refused with a message, never with a traceback."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ SCRAPS = st.sampled_from(
 
 @st.composite
 def damaged(draw: st.DrawFn) -> str:
-    """A shipped scenario with up to three pieces replaced by others."""
+    """Generate a bundled scenario with up to three pieces replaced."""
     text = draw(st.sampled_from(SOURCES))
     for _ in range(draw(st.integers(1, 3))):
         words = re.split(r"(\W)", text)

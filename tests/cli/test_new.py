@@ -1,4 +1,4 @@
-"""What `playground new` makes works at once."""
+"""The files that `playground new` creates work without changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Facts about the README and all other pages: what they show is what happens."""
+"""The samples in the README and the manual produce the output that they show."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ SAMPLES = [page for page in PAGES if any(b.language == "console" for b in blocks
 
 
 def commands(text: str) -> Iterator[tuple[list[str], str]]:
-    """The lines that begin with "$ ", each with what follows it.  A backslash joins two lines."""
+    """Return each line that begins with "$ " with its output. A backslash joins two lines."""
     for part in re.split(r"^\$ ", text.replace("\\\n", ""), flags=re.MULTILINE)[1:]:
         line, _, output = part.partition("\n")
         yield shlex.split(line), output
 
 
 def same(shown: str, printed: str) -> bool:
-    """Three dots stand for anything, and blanks do not count."""
+    """Compare outputs, ignoring whitespace. Three dots match anything."""
     flags = doctest.ELLIPSIS | doctest.NORMALIZE_WHITESPACE
     return doctest.OutputChecker().check_output(shown, printed, flags)
 
@@ -46,7 +46,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.parametrize("page", SAMPLES)
 def test_what_a_page_shows_is_what_happens(page: str, cli: Cli, folder: Path) -> None:
-    """Its files are written and its commands typed, from its beginning to its end."""
+    """Write a page's files and run its commands, from top to bottom."""
     for block in blocks(page):
         if block.title:
             with (folder / block.title.lstrip("+")).open("a", encoding="utf-8") as file:
@@ -79,7 +79,7 @@ def test_each_classic_question_is_answered_by_a_run(cli: Cli) -> None:
 
 @pytest.mark.parametrize("page", PAGES)
 def test_no_sample_is_left_untried(page: str) -> None:
-    """A block is a file, or typed, or one of the few that set up or draw."""
+    """Every block is a file, a command sample, or one of the few that install or draw."""
     for block in blocks(page):
         tried = bool(block.title) or block.language == "console"
         assert tried or block.language in ("sh", "text"), block.text
@@ -96,7 +96,7 @@ def test_links_lead_somewhere(page: str) -> None:
 
 
 def anchors(page: Path) -> set[str]:
-    """What the headings of a page are called in links."""
+    """Return the link anchors of a page's headings."""
     headings = re.findall(r"^#+ (.*)$", page.read_text(encoding="utf-8"), re.MULTILINE)
     return {re.sub(r"[^\w -]", "", h).lower().replace(" ", "-") for h in headings}
 

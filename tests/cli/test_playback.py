@@ -63,7 +63,7 @@ def acts(tmp_path: Path) -> Path:
     return path
 
 
-def test_every_act_is_told_in_a_sentence(cli: Cli, acts: Path) -> None:
+def test_every_action_is_narrated_in_a_sentence(cli: Cli, acts: Path) -> None:
     ran = cli("play", acts)
     assert ran.err == ""
     assert [line for line in LINES if line not in ran.out] == []
@@ -75,7 +75,7 @@ def test_a_question_comes_after_the_events_that_it_is_about(cli: Cli, acts: Path
     assert out.index("As expected, p1 is up.") < out.index("Question: Which?")
 
 
-def test_a_broken_property_is_told_where_it_breaks(cli: Cli, tmp_path: Path) -> None:
+def test_a_broken_property_is_reported_where_it_breaks(cli: Cli, tmp_path: Path) -> None:
     path = tmp_path / "broken.toml"
     path.write_text(
         'title = "Forged"\nprotocol = "consensus/paxos"\n[[step]]\n'
@@ -87,7 +87,7 @@ def test_a_broken_property_is_told_where_it_breaks(cli: Cli, tmp_path: Path) -> 
     assert "There were no expectations to check." in out
 
 
-def test_a_protocol_without_a_script_is_told_by_its_workload(cli: Cli) -> None:
+def test_a_protocol_without_a_script_is_reported_by_its_workload(cli: Cli) -> None:
     ran = cli("two_generals")  # the tests have no terminal
     assert ran.status == 0
     assert "receives the request Start with plan dawn." in ran.out

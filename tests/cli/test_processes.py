@@ -1,4 +1,4 @@
-"""What only a process of its own shows: pipes, signals, imports, hash seeds, the shell."""
+"""Behaviour that needs a separate process: pipes, signals, imports, hash seeds and the shell."""
 
 from __future__ import annotations
 
@@ -130,7 +130,7 @@ def test_a_pipe_that_is_closed_early_ends_it_quietly(line: str) -> None:
     assert done.returncode in (0, 141)  # 0: it was faster than head
 
 
-def test_a_full_disk_is_told_in_one_sentence() -> None:
+def test_a_full_disk_is_reported_in_one_sentence() -> None:
     with Path("/dev/full").open("w") as full:
         done = subprocess.run(
             [sys.executable, "-m", "playground", "list"],
@@ -145,7 +145,7 @@ def test_an_output_that_was_closed_from_the_start_is_no_bug() -> None:
     assert subprocess.run(command, shell=True, env=environment(), check=False).returncode == 0
 
 
-def test_ctrl_c_in_playback_tells_how_far_it_came() -> None:
+def test_ctrl_c_in_playback_reports_how_far_it_came() -> None:
     playing = subprocess.Popen(
         [sys.executable, "-m", "playground", "play", "px_duel", "--speed", "2"],
         env=environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
@@ -204,7 +204,7 @@ def test_options_may_stand_before_a_command() -> None:
     assert process("--", "list").out == process("list").out != ""
 
 
-def test_the_version_is_told() -> None:
+def test_the_version_is_reported() -> None:
     from playground import __version__
 
     assert process("--version").out == f"playground {__version__}\n"

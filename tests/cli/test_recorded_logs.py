@@ -22,7 +22,7 @@ def judge(cli: Cli, tmp_path: Path) -> Judge:
 
 
 def one_by_one(*operations: str) -> str:
-    """A log in which each is answered before the next: "0 write 1", or "0 read nil > 1"."""
+    """Build a sequential log from operations such as "0 write 1" or "0 read nil > 1"."""
     log = ""
     for operation in operations:
         process, f, values = operation.split(maxsplit=2)

@@ -1,4 +1,4 @@
-"""Facts about `playground search`: its verdicts, its JSON, and what it keeps."""
+"""`playground search`: its verdicts, its JSON and its saved runs."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_a_clean_search_is_complete_and_says_what_it_never_tried(cli: Cli) -> No
     assert "agreement" in idle.json["never_judged"]
 
 
-def test_a_fast_search_tells_the_odds_that_it_missed_something(cli: Cli) -> None:
+def test_a_fast_search_reports_the_odds_that_it_missed_something(cli: Cli) -> None:
     exact = cli("search", *SMALL, "--json").json
     ran = cli("search", *SMALL, "--fast", "--json")
     assert (ran.json["states"], ran.json["verdict"]) == (exact["states"], "complete")
@@ -50,7 +50,7 @@ def test_a_fast_search_tells_the_odds_that_it_missed_something(cli: Cli) -> None
     assert "The fast search can't handle rounds" in rounds.out
 
 
-def test_a_violation_is_told_step_by_step(cli: Cli) -> None:
+def test_a_violation_is_reported_step_by_step(cli: Cli) -> None:
     ran = cli("search", *BUG, "--property", "px.s5", "--json")
     assert ran.status == 1
     violation = ran.json["violation"]
@@ -84,11 +84,11 @@ def test_what_it_keeps_is_confirmed_by_play(cli: Cli, tmp_path: Path) -> None:
 
 
 LATE = ("synchronous/flood_set", "--set", "bug=only_round_one", "--timers", "0", "--crashes", "1")
-"""Without the bug more is said, and the same run leaves the model."""
+"""Without the bug more messages are sent, so the same run is outside the model."""
 
 
 @pytest.mark.parametrize("wrong", [BUG, LATE], ids=["paxos", "flood_set"])
-def test_what_it_keeps_as_a_test_fails_until_the_bug_is_mended(
+def test_a_saved_test_fails_until_the_bug_is_fixed(
     cli: Cli, tmp_path: Path, wrong: tuple[str, ...]
 ) -> None:
     kept = tmp_path / "test_found.py"
@@ -127,7 +127,7 @@ def test_a_kept_test_finds_the_protocol_beside_it_from_any_folder(
 
 
 def run_kept(file: Path) -> None:
-    """The one test in it, without the seconds that pytest takes to start."""
+    """Run a saved test directly, avoiding pytest's start-up time."""
     [test] = [found for name, found in run_path(str(file)).items() if name.startswith("test_")]
     test()
 
@@ -356,7 +356,7 @@ def test_it_finds_the_same_under_every_hash_seed() -> None:
 LONG = ("consensus/paxos", *TWO, "--timers", "2")
 
 
-def test_ctrl_c_tells_what_was_covered() -> None:
+def test_ctrl_c_reports_what_was_covered() -> None:
     command = [sys.executable, "-m", "playground", "search", *LONG]
     running = subprocess.Popen(
         command, cwd=ROOT, env=environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE,
@@ -384,7 +384,7 @@ def test_a_terminal_sees_how_far_it_is() -> None:
 
 
 def test_it_starts_as_fast_as_a_list() -> None:
-    """What costs time to import waits until it is needed."""
+    """Slow imports are deferred until they are needed."""
     code = (
         "import sys; from playground.cli.run import run; run(['search', '--help']); "
         "print(sorted({'textual', 'rich', 'numpy', 'distributed', 'playground.search.engine'}"
@@ -410,14 +410,14 @@ def test_a_folder_is_no_file_to_save_to(cli: Cli, tmp_path: Path) -> None:
     assert ran.status == 2 and "can't be written; choose another file" in ran.err
 
 
-def test_what_is_lost_already_is_told_without_a_way(cli: Cli) -> None:
+def test_a_violation_in_the_starting_state_has_no_trace(cli: Cli) -> None:
     ran = cli("search", "omega_no_relay", "--until", "1", "--property", "decided")
     assert ran.status == 1 and "The starting state already shows the violation." in ran.out
     assert "counterexample" not in ran.out
 
 
-def test_what_is_not_promised_is_told_and_the_search_goes_on(cli: Cli) -> None:
-    """Unless it is what was asked for."""
+def test_the_search_reports_an_unguaranteed_property_and_continues(cli: Cli) -> None:
+    """The search stops at such a violation only if the property was named."""
     search = ("search", "detectors/eventually_perfect", "--set", "n=2", "--horizon", "12")
     ran = cli(*search)
     assert ran.status == 0 and "Complete: no violation within these bounds." in ran.out

@@ -84,7 +84,7 @@ def test_the_same_file_may_change_between_two_searches(
 
 
 @pytest.mark.parametrize("how", [(), ("--walks", "20")])
-def test_the_way_to_where_a_handler_raises_is_told(
+def test_the_run_to_a_failing_handler_is_reported(
     cli: Cli, cluster: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, how: tuple[str, ...]
 ) -> None:
     file = tmp_path / "counts.py"
@@ -96,7 +96,7 @@ def test_the_way_to_where_a_handler_raises_is_told(
     assert head == "The run that leads to it:" and run[-1].startswith("   4. deliver ")
 
 
-def test_what_was_never_tried_is_told_from_there(cli: Cli, cluster: str) -> None:
+def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> None:
     small = ("consensus/paxos", "--set", "acceptors=2", *TWO)
     here, there = cli("search", *small), cli("search", *small, "--cluster", cluster)
     assert here.out.splitlines()[2:] == there.out.splitlines()[2:]
@@ -127,7 +127,7 @@ def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPat
     assert ran.status == 2 and "pip install 'protocol-playground[cluster]'" in ran.err
 
 
-def test_a_terminal_sees_how_far_it_is_and_ctrl_c_tells_what_was_covered(cluster: str) -> None:
+def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(cluster: str) -> None:
     command = ["-m", "playground", "search", *LONG, "--cluster", cluster]
     screen = pexpect.spawn(
         sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=50

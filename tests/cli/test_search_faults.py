@@ -1,4 +1,4 @@
-"""Facts about `playground search` where nodes lie, clocks go wrong, or a handler raises."""
+"""`playground search` with Byzantine nodes, clock drift and handlers that raise."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ def workload(nodes):
 
 
 @pytest.mark.parametrize("how", [(), ("--walks", "20")])
-def test_the_way_to_where_a_handler_raises_is_told_and_kept(
+def test_the_run_to_a_failing_handler_is_reported_and_saved(
     cli: Cli, tmp_path: Path, how: tuple[str, ...]
 ) -> None:
     file, kept = tmp_path / "counts.py", tmp_path / "way.toml"
@@ -148,7 +148,7 @@ def test_the_way_to_where_a_handler_raises_is_told_and_kept(
     assert played.status == 0
 
 
-def test_the_way_there_is_no_test(cli: Cli, tmp_path: Path) -> None:
+def test_the_run_to_a_failing_handler_is_not_saved_as_a_test(cli: Cli, tmp_path: Path) -> None:
     file = tmp_path / "counts.py"
     file.write_text(RAISING)
     ran = cli("search", file, "--save", tmp_path / "test_way.py")
@@ -156,7 +156,7 @@ def test_the_way_there_is_no_test(cli: Cli, tmp_path: Path) -> None:
 
 
 def test_kinds_of_messages_that_were_never_forged_are_named(cli: Cli) -> None:
-    """A traitor who forges nothing of a kind proves nothing of it."""
+    """A search says nothing about a kind of message that was never forged."""
     search = ("search", "consensus/paxos", "--set", "proposers=1", "--corrupt", "a1", "--time", "2")
     silent = cli(*search, "--timers", "0", "--json").json
     assert {"Accept", "Promise"} <= set(silent["never_forged"])

@@ -14,7 +14,7 @@ from tests.cli.conftest import environment
 
 
 def terminal(*arguments: str, before: Sequence[str] = (), **env: str) -> str:
-    """What a terminal of 80 columns gets to see."""
+    """Return a command's output on a terminal of 80 columns."""
     command = " ".join([*before, sys.executable, "-m", "playground", *arguments])
     seen = pexpect.run(
         shlex.join(["sh", "-c", command]),
@@ -50,7 +50,7 @@ def test_a_dumb_terminal_gets_plain_text(name: str | None) -> None:
     assert "\x1b" not in seen
 
 
-def test_whoever_sends_away_what_the_screen_is_drawn_on_gets_plain_text() -> None:
+def test_redirecting_stderr_gives_plain_text() -> None:
     seen = terminal("px_happy", "2>/dev/null", before=["exec"])
     assert seen.startswith("\x1b[1mPaxos: the normal case.")
 

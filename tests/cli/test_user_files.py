@@ -1,4 +1,4 @@
-"""Files as people name, save and write them."""
+"""User files with unusual names, encodings and contents."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ def test_messages_stand_in_the_order_of_the_file_with_label_fields_and_roles() -
     assert kind("Retry").what == "timer" and kind("Propose").what == "input"
 
 
-def test_roles_tell_their_memory_and_the_code_of_their_handlers() -> None:
+def test_roles_show_their_fields_and_the_code_of_their_handlers() -> None:
     acceptor = next(r for r in PAXOS.roles if r.name == "Acceptor")
     memory = {f.name: f.kind for f in acceptor.fields}
     assert memory["promised"] == "stable"
@@ -41,7 +41,7 @@ def test_costs_are_measured_for_sizes_and_options_that_matter() -> None:
     assert "proposers=3" not in costs
 
 
-def test_bugs_and_scenarios_are_told() -> None:
+def test_bugs_and_scenarios_are_reported() -> None:
     assert "no_log_round" in {b["name"] for b in PAXOS.bugs}
     assert PAXOS.scenarios["consensus/px_duel"] == "Dueling leaders"
 
@@ -54,7 +54,7 @@ def test_the_page_says_how_far_the_protocol_was_searched() -> None:
     )
 
 
-def test_what_traitors_may_do_is_told_of_protocols_that_know_some() -> None:
+def test_byzantine_strategies_are_listed_where_they_exist() -> None:
     found = page(load("synchronous/om"))
     assert [(s["name"], s["role"]) for s in found.strategies] == [
         ("two_faced", "Commander"),
@@ -64,15 +64,15 @@ def test_what_traitors_may_do_is_told_of_protocols_that_know_some() -> None:
     assert "## Traitors" not in markdown(PAXOS)
 
 
-def test_what_is_worth_seeing_is_told_with_the_assumptions_that_it_leaves() -> None:
+def test_showpieces_are_listed_with_the_assumptions_they_violate() -> None:
     found = page(load("om"))
     leaves = {s["name"]: s["leaves"] for s in found.showpieces}
     assert leaves == {"two_faced": [], "outvoted": [], "too_many": ["byzantine bound"]}
     assert "outside the model: byzantine bound" in markdown(found)
 
 
-def test_a_property_tells_what_it_needs_beyond_the_usual() -> None:
-    """A promise of OM falls with its rounds; that of an acceptor, not even with a forgery."""
+def test_a_property_reports_what_it_needs_beyond_the_usual() -> None:
+    """OM's properties need synchrony, whereas an acceptor's hold even with forgeries."""
     om, paxos = markdown(page(load("om"))), markdown(PAXOS)
     assert "It also needs crash bound, crash-stop, reliable links, synchrony." in om
     assert "It needs only byzantine bound, stable memory." in paxos
@@ -92,9 +92,7 @@ def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
 
 @pytest.mark.parametrize("name", names())
 @pytest.mark.parametrize("costs", ["default", pytest.param("all", marks=pytest.mark.slow)])
-def test_every_page_tells_everything(
-    name: str, costs: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_every_page_is_complete(name: str, costs: str, monkeypatch: pytest.MonkeyPatch) -> None:
     if costs == "default":  # runs of the larger set-ups take most of a page's time
         monkeypatch.setattr("playground.explain.page._variations", lambda _: ())
     found = page(load(name))
@@ -121,5 +119,5 @@ def test_every_page_tells_everything(
         (Model(byzantine=1, auth="sig"), "At most 1 node lies. Messages are signed."),
     ],
 )
-def test_a_model_is_told_in_sentences(model: Model, sentence: str) -> None:
+def test_a_model_is_reported_in_sentences(model: Model, sentence: str) -> None:
     assert sentence in " ".join(model_sentences(model))

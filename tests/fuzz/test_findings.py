@@ -1,4 +1,4 @@
-"""What the fuzzer finds without hints, and what it leaves alone."""
+"""The bugs that the fuzzer finds without hints, and the correct behaviour that it accepts."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The journal: whatever happens to the terminal, nothing is lost."""
+"""The journal restores a session however the process ended."""
 
 from __future__ import annotations
 
@@ -169,7 +169,7 @@ def test_a_journal_that_is_being_written_is_kept_however_old_it_is(tmp_path: Pat
     assert not book.path.exists()
 
 
-def test_a_journal_that_somebody_took_away_is_closed_all_the_same(tmp_path: Path) -> None:
+def test_a_deleted_journal_still_closes(tmp_path: Path) -> None:
     one = session()
     book = Journal.begin(one, None, tmp_path)
     one.say(LINES[0])
@@ -203,7 +203,7 @@ def test_a_full_disk_leaves_the_session_playing(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "content", ["", "nonsense\n", "[]\nstep\n", "{}\n", '{"scenario": null}\n']
 )
-def test_a_file_that_is_no_journal_is_told(tmp_path: Path, content: str) -> None:
+def test_a_file_that_is_no_journal_is_reported(tmp_path: Path, content: str) -> None:
     path = tmp_path / "x.journal"
     path.write_text(content)
     with pytest.raises(BadInput, match="journal"):
@@ -217,7 +217,7 @@ def test_journals_are_for_their_owner_only(tmp_path: Path) -> None:
     assert book.path.stat().st_mode & 0o077 == 0
 
 
-def test_a_line_that_can_not_be_carried_out_again_costs_only_what_came_after(
+def test_a_line_that_can_not_be_replayed_loses_only_later_lines(
     tmp_path: Path,
 ) -> None:
     one = session()
@@ -251,7 +251,7 @@ def test_a_protocol_from_a_file_is_found_from_any_folder(
 
 
 def test_what_follows_a_torn_line_is_not_lost(tmp_path: Path) -> None:
-    """The disk was full, or the power gone, in the middle of a line."""
+    """A full disk or a power failure truncated the last line."""
     one = session()
     book = Journal.begin(one, None, tmp_path)
     one.say(LINES[0])

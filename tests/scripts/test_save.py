@@ -1,4 +1,4 @@
-"""Facts about saved sessions: what was told on the way is told again."""
+"""Saved sessions keep the narration of their script."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ from tests.helpers import playback
 
 
 def duel(steps: int) -> Playback:
-    """The dueling leaders, so far."""
+    """Return a partly played scenario of the duelling leaders."""
     playback = Playback(load(scenarios.find("px_duel")))
     list(playback.play(steps))
     return playback
 
 
 def again(one: Playback) -> Playback:
-    """What was saved, played."""
+    """Save a playback as a scenario, and play that."""
     saved = as_scenario(one.session, "Saved", "A lesson", one.executed)
     other = Playback(parse(dump(saved), Path("saved.toml")))
     assert [e for played in other.play() for e in played.expectations] == []
@@ -61,7 +61,7 @@ def test_each_command_is_a_step_of_what_was_saved() -> None:
     assert [len(step.do) for step in again(one).scenario.step] == [1, 3, 2]
 
 
-def test_what_was_undone_is_not_told() -> None:
+def test_undone_steps_are_not_narrated() -> None:
     one = duel(4)
     one.session.say("undo 3")
     steps = again(one).scenario.step

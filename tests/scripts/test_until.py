@@ -1,4 +1,4 @@
-"""Running until something is so, and what changed between two moments."""
+"""Running until a condition holds, and the changes between two steps."""
 
 from __future__ import annotations
 
@@ -70,12 +70,12 @@ def test_what_makes_no_sense_or_never_comes_is_refused_and_nothing_is_done(
     assert session.state.step == 1
 
 
-def test_a_branch_of_one_step_is_told_as_such() -> None:
+def test_a_branch_of_one_step_is_reported_as_such() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2")
     assert "step 3, from step 2 of branch 1: drop m2" in plain(branches(session.history)[1][0])
 
 
-def test_branches_are_told_and_goto_takes_to_the_end_of_one() -> None:
+def test_branches_are_reported_and_goto_takes_to_the_end_of_one() -> None:
     session = paxos("ask p1 Propose value=A", "run fifo 5", "undo 4", "drop m2", "step")
     told = [(plain(cells), where) for cells, where in branches(session.history)]
     assert "steps 1 to 6" in told[0][0] and told[0][1] == "b1"
@@ -88,7 +88,7 @@ def test_branches_are_told_and_goto_takes_to_the_end_of_one() -> None:
         session.say("goto b7")
 
 
-def test_what_changed_between_two_moments_is_told_also_across_branches() -> None:
+def test_what_changed_between_two_moments_is_reported_also_across_branches() -> None:
     session = paxos("ask p1 Propose value=A", "bookmark asked", "run fifo 1", "undo", "crash a3")
     before = state_at(session.history, session.history.branches[0], 2)
     told = [plain(cells) for cells in changes(before, session.state)]
@@ -111,13 +111,13 @@ def test_a_moment_is_a_step_or_a_branch_with_or_without_a_step(
 
 
 @pytest.mark.parametrize("where", ["", "b", "b3", "b0", "b1.", "b1.9", ".2", "9", "asked", "-1"])
-def test_what_is_no_moment_is_told(where: str) -> None:
+def test_an_invalid_position_is_reported(where: str) -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1", "undo 1", "drop m3")
     with pytest.raises(BadInput):
         session.moment(where)
 
 
-def test_a_timer_that_is_set_again_is_told_once() -> None:
+def test_a_timer_that_is_set_again_is_reported_once() -> None:
     session = Session(load("detectors/heartbeat"))
     for line in ("advance 10", "fire p1 Beat"):
         session.say(line)
@@ -144,7 +144,7 @@ def test_on_another_line_another_message_may_have_the_same_name() -> None:
         ("a1 decided", 9),
     ],
 )
-def test_a_search_finds_the_shortest_way_to_a_condition(wanted: str, steps: int) -> None:
+def test_a_search_finds_the_shortest_path_to_a_condition(wanted: str, steps: int) -> None:
     session = paxos("ask p1 Propose value=A")
     found = path_to(session, read(session, wanted).goal())
     assert found.result.violation is not None

@@ -1,4 +1,4 @@
-"""The adversary of FLP keeps any deterministic consensus open, and plays by the rules."""
+"""The FLP adversary keeps any deterministic consensus undecided, in a fair run."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ DIVIDED = "ask p1 Propose value=0", "ask p2 Propose value=0", "ask p3 Propose va
 
 
 def oldest(run: Session) -> int:
-    """How long ago the oldest message was sent that is still under way."""
+    """Return the age of the oldest message in flight."""
     return run.state.step - min(flight.step for flight in run.state.in_flight())
 
 

@@ -58,7 +58,7 @@ def test_a_vector_clock_counts_the_steps_of_each_node() -> None:
 
 @settings(max_examples=15, deadline=None)
 @given(st.integers(0, 10**6), st.integers(1, 25))
-def test_the_end_of_a_round_tells_nobody_what_others_did(seed: int, here: int) -> None:
+def test_a_tick_creates_no_causality_between_nodes(seed: int, here: int) -> None:
     run = played(
         "synchronous/flood_set", "ask p1 Propose value=A", "tick", f"seed {seed} random 25"
     )
@@ -69,7 +69,7 @@ def test_the_end_of_a_round_tells_nobody_what_others_did(seed: int, here: int) -
         vectors.add(chronicle[n].event, chronicle[n].cause)
 
     def before(a: int, b: int) -> bool:
-        """Does a node take part in `b` that had heard of what some node did in `a`?"""
+        """Check by vector clocks whether step `a` happens before step `b`."""
         return any(
             vectors.of(a, p)[i] <= vectors.of(b, q)[i]
             for i, p in enumerate(pids)

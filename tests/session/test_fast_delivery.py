@@ -1,4 +1,4 @@
-"""Facts about stretches: a run that goes on in place comes to the same as one by values."""
+"""Delivery batches give the same states as stepping with immutable values."""
 
 from __future__ import annotations
 
@@ -45,8 +45,7 @@ def protocol(name: str) -> ProtocolFile:
 
 
 def asked(name: str, bug: str = "") -> Session:
-    """A session in which the default workload has been asked for twice, as far as links have
-    room."""
+    """Return a session with the default workload submitted twice, as far as the links allow."""
     session = Session(protocol(name), {"bug": bug} if bug else {})
     for ask in 2 * session.protocol.workload(session.nodes):
         if not session.world.nodes[ask[0]].layers:
@@ -56,7 +55,7 @@ def asked(name: str, bug: str = "") -> Session:
 
 
 def by_values(history: History, schedule: FairSchedule | RandomSchedule, steps: int) -> list[State]:
-    """The states of a run that makes a value of every moment."""
+    """Return the states of a run that takes every step with `advance`."""
     states = [history.state]
     while len(states) <= steps and (action := schedule.next(history.state)):
         history.do(action)
@@ -93,7 +92,7 @@ def test_what_breaks_in_place_breaks_as_it_does_by_values(name: str) -> None:
     for bug in protocol(name).bugs:
         try:
             one, two = asked(name, bug), asked(name, bug)
-        except BadInput:  # a bug of roles that the default setup has not
+        except BadInput:  # the default set-up lacks this bug's role
             continue
         states = by_values(one.history, RandomSchedule(5, ODDS), STEPS)
         two.history.run(RandomSchedule(5, ODDS), STEPS)
@@ -113,7 +112,7 @@ def test_nearly_all_of_a_gossip_goes_on_in_place() -> None:
 
 
 @pytest.mark.parametrize("model", [Model(links=("fifo",)), Model(auth="sig")])
-def test_there_is_no_stretch_where_a_delivery_is_not_plain(model: Model) -> None:
+def test_there_is_no_batch_where_deliveries_are_not_simple(model: Model) -> None:
     session = Session(protocol(GOSSIP), {}, model)
     assert begin_batch(session.state, session.monitor) is None
 
@@ -165,7 +164,7 @@ def test_a_handler_that_fails_ends_a_run_at_the_step_before() -> None:
     assert one.state == two.state and one.step == one.branch.tip > 20
 
 
-def test_verdicts_of_a_run_in_place_tell_the_step() -> None:
+def test_verdicts_of_a_run_in_place_report_the_step() -> None:
     line = talk()
     line.run(FairSchedule(), 30)
     [broken] = line.state.broken

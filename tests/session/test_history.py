@@ -1,4 +1,4 @@
-"""Facts about the tree of moments: undo is exact, and every moment is found again."""
+"""The history tree: undo is exact, and every state can be restored."""
 
 from __future__ import annotations
 
@@ -32,11 +32,11 @@ from playground.text.errors import BadInput
 from tests.helpers import played, session
 
 SMALL = {"recent": 4, "spacing": 5}
-"""So few states are at hand, and so narrow are the checkpoints, that short runs meet their ends."""
+"""A tiny cache and closely spaced checkpoints, so that short runs exercise both."""
 
 
 def history(recent: int = 4096, spacing: int = 1024) -> History:
-    """Of a Paxos with two leaders, nothing done yet."""
+    """Return the empty history of a Paxos with two leaders."""
     paxos = session()
     return History(start(paxos.world, paxos.monitor), paxos.monitor, recent, spacing)
 
@@ -57,7 +57,7 @@ CHOICES = st.lists(
 
 
 def actions(state: State, last: SessionAction | None, which: int) -> dict[str, SessionAction]:
-    """One deed of each kind, as far as there is something that it could be done with."""
+    """Return one action of each kind that has something to act on."""
     flights = state.in_flight()
     pids = state.world.rules.pids
     pid = pids[which % len(pids)]
@@ -81,7 +81,7 @@ def actions(state: State, last: SessionAction | None, which: int) -> dict[str, S
 
 
 def wander(line: History, choices: Iterable[tuple[str, int]]) -> list[State]:
-    """Do what is chosen, as far as it is possible.  Returns the states from the present on."""
+    """Apply the chosen actions where possible, and return the states from the current one on."""
     states = [line.state]
     for kind, which in choices:
         last = line.action(line.step) if line.step else None
@@ -97,7 +97,7 @@ def wander(line: History, choices: Iterable[tuple[str, int]]) -> list[State]:
     return states
 
 
-# ---- there and back
+# ---- undo and redo
 
 
 @given(CHOICES)
@@ -132,7 +132,7 @@ def test_after_a_seek_the_states_before_it_can_be_undone(
 
 
 @given(CHOICES)
-def test_the_past_is_told_as_it_happened(choices: list[tuple[str, int]]) -> None:
+def test_the_past_is_reported_as_it_happened(choices: list[tuple[str, int]]) -> None:
     line = history(**SMALL)
     results = []
     for kind, which in choices:
@@ -163,7 +163,7 @@ def test_nothing_is_before_the_start_nor_after_the_tip() -> None:
     assert line.again() is None
 
 
-def test_a_deed_that_is_refused_leaves_no_trace() -> None:
+def test_a_refused_action_leaves_no_trace() -> None:
     line = history()
     state = line.do(ASK[0]).state
     with pytest.raises(NotEnabled):
@@ -255,7 +255,7 @@ def test_bookmarks_name_moments_of_any_branch() -> None:
         paxos.say("goto nowhere")
 
 
-# ---- what is kept
+# ---- checkpoints and the cache
 
 
 def test_only_so_many_states_are_at_hand() -> None:

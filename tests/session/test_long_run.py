@@ -1,4 +1,4 @@
-"""A long run comes to the same as its command, whatever its parts; stopped, to a shorter one."""
+"""A run in slices equals the same command run at once; if stopped, it equals a shorter one."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def test_a_step_that_can_not_be_taken_takes_all_of_it_back(tmp_path: Path) -> No
     assert session.state.step == 1 == session.history.branch.tip
 
 
-def test_what_was_told_of_steps_that_are_taken_back_is_forgotten(tmp_path: Path) -> None:
+def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     path = tmp_path / "failing.py"
     path.write_text(FAILING, encoding="utf-8")
     session = Session(load(str(path)))

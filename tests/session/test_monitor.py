@@ -1,4 +1,4 @@
-"""Facts about monitors: what they do not ask again has not changed."""
+"""A monitor skips only the checks whose verdicts can't have changed."""
 
 from __future__ import annotations
 
@@ -36,20 +36,20 @@ ODDS = Odds(loss=0.05, duplicate=0.05, crashes=2)
 
 
 def sessions(name: str) -> list[Session]:
-    """One of the protocol, and one of each of its bugs."""
+    """Return a session of the protocol, and one for each of its known bugs."""
     protocol = load(name)
     found = []
     for bug in ("", *protocol.bugs):
         try:
             session = Session(protocol, {"bug": bug} if bug else {})
-        except BadInput:  # a bug of roles that the default setup has not
+        except BadInput:  # the default set-up lacks this bug's role
             continue
         found.append(session)
     return found
 
 
 @pytest.mark.parametrize("name", names())
-def test_a_monitor_knows_what_asking_everything_would_tell(name: str) -> None:
+def test_a_monitor_agrees_with_checking_every_property(name: str) -> None:
     seeds, unwatched = Random(name), Monitor((), ())
     right, *wrong = sessions(name)
     for session in (right, right, *wrong):
@@ -73,7 +73,7 @@ def test_a_monitor_knows_what_asking_everything_would_tell(name: str) -> None:
             before = after
 
 
-# ---- what is asked
+# ---- which checks run
 
 
 class Set(Input):
@@ -97,7 +97,7 @@ class Knob(Role):
 
 
 def asked(check: Property, *steps: Ask | Crash, start: World | None = None) -> Sequence[Verdict]:
-    """The verdicts on a dial d, another e, and a knob k, as far as there are new ones."""
+    """Return the new verdicts on two dials, d and e, and a knob k."""
     world = start or begin([Dial("d"), Dial("e"), Knob("k")], Model(crashes=3))
     monitor = Monitor([check], world.rules.observed)
     monitor.first(world)
@@ -174,7 +174,7 @@ def test_a_property_of_each_node_is_one_of_the_whole_system_too() -> None:
 
 
 @pytest.mark.parametrize("each", [None, Dial])
-def test_a_check_that_raises_is_told_from_one_that_fails(each: type[Role] | None) -> None:
+def test_a_check_that_raises_is_distinguished_from_one_that_fails(each: type[Role] | None) -> None:
     @always(each=each)
     def broken(_: object) -> Verdict:
         raise ZeroDivisionError

@@ -1,4 +1,4 @@
-"""`finish` makes the user's oracle tell the truth."""
+"""`finish` corrects the failure detector outputs that the user has set."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ def test_else_the_first_who_is_up_leads(lines: list[str]) -> None:
     assert leaders(*lines) == ["p1", "p1", "p1"]
 
 
-def test_nobody_who_is_down_leads() -> None:
+def test_a_crashed_node_is_never_the_leader() -> None:
     assert leaders("leader * p1", "crash p1") == [None, "p2", "p2"]
 
 
-def test_where_all_are_down_nobody_can_be_told_anything() -> None:
+def test_no_report_is_sent_when_all_nodes_are_down() -> None:
     assert leaders("leader * p1", "crash p1", "crash p2", "crash p3") == [None, None, None]
 
 
@@ -34,14 +34,14 @@ def test_who_is_down_is_suspected_and_who_is_up_is_not() -> None:
     assert vars(run.world.nodes["p2"])["suspected"] == {"p1"}
 
 
-def test_the_layers_of_a_stack_are_told_as_well() -> None:
+def test_the_layers_of_a_stack_get_reports_too() -> None:
     run = played("consensus/omega_consensus", "ask p2 Propose value=B", "crash p1", "finish")
     assert run.verdicts()["leadership"] == "reached"
     assert vars(run.world.nodes["p2"])["decided"] == "B"
 
 
-def test_who_crashes_when_it_is_told_is_suspected_too() -> None:
-    """Nor is it told anything else."""
+def test_a_node_that_crashes_on_a_report_is_suspected_too() -> None:
+    """The crashed node receives no further reports."""
     doomed = ["crash p5", "crash p2", "crash p1 after=1"]
     run = played("groups/group_membership", *doomed, "finish", setup={"n": 5, "first": 5})
     assert vars(run.world.nodes["p3"])["suspected"] == {"p1", "p2", "p5"}

@@ -1,4 +1,4 @@
-"""Facts about sessions in rounds, and with traitors."""
+"""Sessions with rounds, and with Byzantine nodes."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def flooded(*lines: str, **setup: object) -> Session:
     return played("synchronous/flood_set", *PROPOSALS, *lines, setup=setup)
 
 
-def test_a_delay_is_a_round_also_for_who_hears_nothing_in_it() -> None:
+def test_a_round_is_one_delay_even_for_a_node_that_receives_nothing() -> None:
     run = flooded("tick", "crash p2", "drop * p2>*", "crash p3", "drop * p3>*", "tick", "tick")
     assert (cost(run.state)["delays"], run.state.decisions["p1"].depth) == (2, 2)
 
@@ -67,14 +67,14 @@ def test_by_chance_a_node_that_crashes_in_a_round_reaches_some_of_the_others() -
     assert reached == {frozenset(), frozenset({"p2"}), frozenset({"p3"}), frozenset({"p2", "p3"})}
 
 
-def test_where_nobody_comes_back_nobody_does_so_by_chance() -> None:
+def test_random_runs_have_no_recoveries_in_a_crash_stop_model() -> None:
     for seed in range(20):
         run = flooded(n=5, f=3)
         run.run(RandomSchedule(seed, Odds(crashes=3)), 60)
         assert run.outside() == []
 
 
-def test_the_budget_of_faults_tells_how_much_of_it_is_spent() -> None:
+def test_the_budget_of_faults_reports_how_much_of_it_is_spent() -> None:
     run = played("synchronous/om", "corrupt c")
     assert "byzantine 1/1, n=4 > 3f" in assumptions(run.world)
     run.say("undo")
@@ -101,12 +101,12 @@ def test_a_traitor_may_fall_silent_to_some_and_go_on_with_the_others() -> None:
     assert pickle.loads(pickle.dumps(run.world)) == run.world
 
 
-def test_what_somebody_has_signed_can_be_shown_to_others_in_its_name() -> None:
+def test_a_signed_message_can_be_replayed_to_other_nodes() -> None:
     lines = "ask c1 Call f=write value=A", "deliver Request *", "deliver PrePrepare r0>r1"
     run = played("byzantine/pbft", *lines, "replay m5 to=r3", "deliver m8")
     assert run.outside() == []
     assert run.world.nodes["r3"].log == {Signed(Prepare(0, 1, "write_A.c1.1"), "r1")}
-    run.say("forge Prepare r2>r3 v=0 n=1 d=write_A.c1.1")  # which r2 has never said
+    run.say("forge Prepare r2>r3 v=0 n=1 d=write_A.c1.1")  # which r2 never sent
     run.say("deliver m9")
     assert run.last().rejected
 
@@ -173,7 +173,7 @@ def test_refused_takes_lines() -> None:
 
 
 def test_in_a_fair_run_each_timer_fires_once_a_round() -> None:
-    """Paxos in rounds: whoever lost its first message tries again."""
+    """In Paxos with rounds, a leader whose first message was lost retries."""
     rounds = Model(timing="rounds")
     run = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 1}, rounds)
     for line in ("ask p1 Propose value=A", "drop Prepare p1>a1"):

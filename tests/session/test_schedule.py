@@ -1,4 +1,4 @@
-"""Facts about schedules: however much is stuck, they come to what the plain rules come to."""
+"""The schedules match simple reference implementations, however many messages are stuck."""
 
 from __future__ import annotations
 
@@ -37,8 +37,9 @@ STEPS = 120
 
 
 class Plain:
-    """Chance as it is defined: draws any message in flight, or one that was not seen to be gone
-    yet, until it has one that can be delivered.  The others go back behind the rest."""
+    """The reference random schedule. It draws among the messages not known to be gone until one is
+    deliverable, and appends the others to the list again.
+    """
 
     def __init__(self, seed: int, odds: Odds) -> None:
         self.source = FaultSource(seed, odds)
@@ -80,7 +81,7 @@ class Plain:
 
 
 class Oldest:
-    """Fair as it is defined."""
+    """The reference fair schedule."""
 
     def next(self, state: State) -> SessionAction | None:
         if state.world.choosing:
@@ -94,7 +95,7 @@ class Oldest:
 
 
 def troubled(name: str, random: Random, fifo: bool) -> History:
-    """A run in which much is stuck, or soon will be.  Schedules need no properties."""
+    """Return a run in which many messages are stuck, or soon will be. It checks no properties."""
     given, monitor = protocol(name), Monitor((), ())
     nodes = given.setup({})
     model = given.model(nodes)
@@ -117,7 +118,7 @@ def troubled(name: str, random: Random, fifo: bool) -> History:
 
 
 def trials(name: str) -> Iterator[tuple[History, int, Odds]]:
-    """With and without FIFO links and crashes.  Each protocol gets other seeds and troubles."""
+    """Yield runs with and without FIFO links and crashes, with different seeds per protocol."""
     random = Random(name)
     for fifo, crashes in product((False, True), (0, 2)):
         loss = random.choice((0, 0.1))
@@ -153,7 +154,7 @@ class Post(Input):
 
 
 class Posted(Decision):
-    """It is on its way."""
+    """The letter was sent."""
 
 
 class Letter(Message):

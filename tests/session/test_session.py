@@ -89,7 +89,7 @@ def test_the_label_of_a_paper_is_understood() -> None:
     assert len(played("consensus/paxos", ASK).say("deliver 1a p1>*")) == 3
 
 
-def test_fields_tell_messages_of_one_kind_apart() -> None:
+def test_fields_distinguish_messages_of_one_kind() -> None:
     one = played("consensus/paxos", ASK, "forge Prepare p1>a1 n=(7,p1)")
     with pytest.raises(BadInput, match=r"matches m1 .* or m4 .*; name one by its id"):
         one.say("deliver Prepare p1>a1")
@@ -140,9 +140,7 @@ def test_nothing_arrives_at_a_node_that_is_down_or_across_a_cut() -> None:
         ("release m1", "it is not held"),
     ],
 )
-def test_a_command_that_can_not_be_carried_out_says_why_and_changes_nothing(
-    line: str, sentence: str
-) -> None:
+def test_a_refused_command_says_why_and_changes_nothing(line: str, sentence: str) -> None:
     one = played("consensus/paxos", ASK)
     before = one.state
     with pytest.raises(BadInput) as error:
@@ -175,7 +173,7 @@ def test_a_crash_after_some_effects_waits_for_the_next_step_of_a_node_that_has_n
     assert names(ASK, "crash a1 after=1", "deliver m1") == ["m2", "m3"]
 
 
-def test_what_leaves_the_model_is_told_and_what_does_not_is_not() -> None:
+def test_only_actions_outside_the_model_are_reported() -> None:
     one = played("consensus/paxos", ASK, "drop m1", "duplicate m2", "crash a1")
     assert one.outside() == []
     one.say("forge Accept p2>a2 n=(9,p2) value=X")
@@ -337,7 +335,7 @@ def done(s): return False
 '''
 
 
-def test_it_is_told_whether_a_node_could_crash_in_the_middle_of_the_last_step() -> None:
+def test_it_is_reported_whether_a_node_could_crash_in_the_middle_of_the_last_step() -> None:
     one = played("consensus/paxos", ASK)
     assert one.refusal("crash p1 after=1") is None and one.state.step == 1
     assert one.refusal("crash a1 after=1") is None

@@ -1,5 +1,4 @@
-"""Facts about sessions in timed worlds: what can be typed, what the schedules do, and when a run
-that only repeats itself is told from one that gets somewhere."""
+"""Sessions with clocks: their commands, their schedules, and livelock detection."""
 
 from __future__ import annotations
 
@@ -63,7 +62,7 @@ def test_a_step_of_a_timed_run_prints_as_it_was_typed() -> None:
     assert [event.command for event in run.past()] == lines
 
 
-# ---- what a scenario may say of it
+# ---- scenarios
 
 
 SCENARIO = """
@@ -100,7 +99,7 @@ def test_a_scenario_may_bound_delays_and_expect_what_a_clock_shows() -> None:
         (2, 4, "prefect", "did you mean perfect"),
     ],
 )
-def test_a_scenario_that_says_nonsense_of_time_is_refused(
+def test_a_scenario_with_invalid_times_is_refused(
     delay: str | int, clock: str | int, kind: str, why: str
 ) -> None:
     with pytest.raises(BadInput, match=why):
@@ -119,7 +118,7 @@ def test_the_fair_schedule_delivers_then_fires_what_is_due_then_lets_time_pass()
 
 @settings(max_examples=10)
 @given(st.integers(0, 2**32))
-def test_chance_lets_time_pass_while_messages_are_on_their_way_but_never_too_long(
+def test_random_runs_advance_time_within_the_delay_bound(
     seed: int,
 ) -> None:
     run = session(HEARTBEAT, {"rho": "1/3"})
@@ -150,12 +149,12 @@ def test_beating_hearts_alone_do_not_make_a_goal_open_for_ever() -> None:
     assert run.verdicts()["eventual_accuracy"] == "blocked"
 
 
-def test_a_clock_of_another_rate_makes_the_circle_longer_but_not_endless() -> None:
+def test_a_drifting_clock_makes_the_cycle_longer_but_finite() -> None:
     run = played(HEARTBEAT, "clock p1 rate=0.9", "cut p1>p2", "run fifo 90")
     assert run.verdicts()["eventual_accuracy"] in ("blocked", "livelock")
 
 
-def test_what_went_round_before_a_fault_says_nothing_of_a_goal_that_was_reached_then() -> None:
+def test_a_cycle_before_a_fault_does_not_count_against_a_goal_reached_in_it() -> None:
     run = played(HEARTBEAT, "run fifo 90")
     assert run.verdicts()["completeness"] == "reached"
     run.say("crash p3")

@@ -1,4 +1,4 @@
-"""Facts about blame: when a broken property is a bug, and when it is as the theory says."""
+"""Blame: when a violation is a bug, and when the theory predicts it."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def split(links: str, what: str) -> Session:
-    """Two generals on such links who disagree."""
+    """Return a run on these links in which two generals disagree."""
     play = playback(GENERALS.format(links=links, what=what))
     list(play.play())
     assert all(expectation.ok for expectation in play.end())
@@ -138,7 +138,7 @@ def test_every_model_trusts_alike(assumption: Assumption) -> None:
 
 
 def duel() -> Session:
-    """Two leaders have starved each other for a while."""
+    """Return a run in which two leaders have repeatedly preempted each other."""
     played = Playback(load(find("consensus/px_duel")))
     for _ in played.play():
         pass
@@ -154,7 +154,7 @@ def test_verdicts_that_take_long_pause_often_and_come_to_the_same() -> None:
     assert not list(session.judging())  # they are known now
 
 
-def test_a_circle_is_found_also_where_the_states_of_the_run_are_not_at_hand() -> None:
+def test_a_cycle_is_found_even_if_the_states_are_not_cached() -> None:
     session = duel()
     session.say("step")
     session.history._at_hand = {session.state.step: session.state}
@@ -162,7 +162,7 @@ def test_a_circle_is_found_also_where_the_states_of_the_run_are_not_at_hand() ->
 
 
 def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path) -> None:
-    """Though the property does not say that it needs them; and all commands say the same."""
+    """This holds although the property does not name the assumption, and all commands agree."""
     (tmp_path / "told.py").write_text(TOLD)
     told = session(f"{tmp_path}/told.py")
     found = find_violation(told, SearchOptions(drops=1, exact=True, asks=asks(told)))
@@ -175,7 +175,7 @@ def test_safety_that_breaks_by_a_loss_on_reliable_links_is_no_bug(tmp_path: Path
 
 
 def test_a_run_that_leaves_only_what_is_not_needed_shows_a_bug() -> None:
-    """More crashes than Synod can bear keep it from deciding, and excuse no wrong decision."""
+    """More crashes than Synod tolerates may block it, but excuse no wrong decision."""
     wrong = played(
         "consensus/synod_ofcons",
         *("crash p2", "crash p3", "recover p2", "recover p3"),

@@ -1,4 +1,4 @@
-"""Facts about lies that no protocol has to list."""
+"""Forgeries that are derived for protocols without a list of their own."""
 
 from __future__ import annotations
 
@@ -20,17 +20,19 @@ from tests.helpers import session
 NOTARY = "tests/vocabulary/certificates.py"
 
 
-def lies(run: Session, *liars: str) -> set[tuple[str, str, object]]:
-    return {(e.src, e.dst, e.message) for e in forged(run, liars)}
+def forgeries_of(run: Session, *corrupt: str) -> set[tuple[str, str, object]]:
+    return {(e.src, e.dst, e.message) for e in forged(run, corrupt)}
 
 
 @pytest.mark.parametrize(
     ("protocol", "liar"), [("synchronous/om", "c"), ("synchronous/om", "l3"), ("bracha", "p1")]
 )
-def test_they_contain_all_that_a_careful_author_has_listed(protocol: str, liar: str) -> None:
+def test_they_contain_all_that_a_careful_author_has_listed(protocol: str, sender: str) -> None:
     run = session("byzantine/bracha_broadcast" if protocol == "bracha" else protocol)
-    listed = {lie for lie in run.protocol.module.forgeries(run.nodes) if lie[0] == liar}
-    assert listed and listed <= lies(run, liar)
+    listed = {
+        forgery for forgery in run.protocol.module.forgeries(run.nodes) if forgery[0] == sender
+    }
+    assert listed and listed <= forgeries_of(run, sender)
 
 
 def test_the_same_ones_are_made_each_time() -> None:
@@ -40,17 +42,17 @@ def test_the_same_ones_are_made_each_time() -> None:
 
 def test_a_traitor_signs_for_itself_alone_and_shows_what_others_signed() -> None:
     run = session("synchronous/sm")
-    signed = {message.order for _, _, message in lies(run, "l2")}  # type: ignore[attr-defined]
+    signed = {message.order for _, _, message in forgeries_of(run, "l2")}  # type: ignore[attr-defined]
     assert {Signed("RETREAT", "l2"), Signed("ATTACK", "l2"), Signed("ATTACK", "c")} <= signed
 
 
-def test_a_stranger_breaks_a_register_that_trusts_everybody() -> None:
+def test_an_external_attacker_breaks_an_unauthenticated_register() -> None:
     run = session("registers/abd_atomic")
     found = find_violation(run, SearchOptions(asks=asks(run), timers=0, forgeries=1))
     assert found.outside == ("forged Stored",)
 
 
-def test_a_search_tells_what_was_never_forged() -> None:
+def test_a_search_reports_what_was_never_forged() -> None:
     run = session(NOTARY)
     few = SearchOptions(asks=asks(run), timers=0, corrupt=("n",), forgeries=1)
     assert (
@@ -63,11 +65,13 @@ def test_a_search_tells_what_was_never_forged() -> None:
 
 def test_envelopes_name_nodes_that_there_are() -> None:
     run = session("commit/two_phase_commit")
-    for lie in forged(run, ()):
-        assert isinstance(lie, Envelope) and {lie.src, lie.dst} <= run.world.nodes.keys()
+    for forgery in forged(run, ()):
+        assert (
+            isinstance(forgery, Envelope) and {forgery.src, forgery.dst} <= run.world.nodes.keys()
+        )
 
 
-def test_a_traitor_lies_in_any_instance_of_a_layer_and_the_run_can_be_typed():
+def test_a_traitor_forges_in_any_instance_of_a_layer_and_the_run_can_be_typed():
     run = session("synchronous/ic_from_bg", {"n": 3, "m": 0})
     options = SearchOptions(["one_vector"], corrupt=("p3",), forgeries=1)
     trace = find_violation(run, options).trace
@@ -83,7 +87,7 @@ def test_a_forgery_for_a_layer_that_is_not_there_is_refused(layer, said):
         session("synchronous/ic_from_bg").say(f"forge {layer}.Order p3>p1 path=(p3,) value=ATTACK")
 
 
-def test_a_traitor_that_the_list_leaves_out_lies_all_the_same():
+def test_a_traitor_that_the_list_leaves_out_still_forges():
     options = SearchOptions(corrupt=("c1",), forgeries=1, bounds=Bounds(depth=1))
     assert "Request" not in find_violation(session("byzantine/pbft"), options).unforged
 

@@ -1,4 +1,4 @@
-"""What can be searched for, as a line that is typed, and what the answer says."""
+"""Parsing the screen's search commands, and their reports."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def test_a_crash_is_usual_only_while_the_model_allows_another() -> None:
     assert usual(here, SearchRequest("search"))["recoveries"] == 1
 
 
-def test_the_way_that_was_found_begins_where_the_search_did() -> None:
+def test_the_path_that_was_found_begins_where_the_search_did() -> None:
     here = paxos()
     found = asked(here, "way a3 decided").what
     began = here.history.branch
@@ -108,7 +108,7 @@ def test_the_way_that_was_found_begins_where_the_search_did() -> None:
     assert trail.at(here) is None
 
 
-# ---- in another process, which has but the moment
+# ---- in another process, which has only a snapshot
 
 
 def asked(here: Session, line: str) -> SearchUpdate:
@@ -197,7 +197,7 @@ def workload(nodes): return [("p1", Go())]
 '''
 
 
-def test_a_message_that_is_held_back_is_let_go_on_the_way() -> None:
+def test_a_held_message_is_released_along_the_path() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "hold Prepare p1>a1")
     found = pursue(run, read(run, "way a1.promised == (1, p1)"))
     assert found.trace == ("release Prepare p1>a1", "deliver Prepare p1>a1")

@@ -1,4 +1,4 @@
-"""What protocols find worth seeing really comes about, from nothing asked, and is there then."""
+"""Every showpiece is reachable from the initial state, and holds at the end of the path found."""
 
 from __future__ import annotations
 
@@ -127,7 +127,7 @@ def test_a_showpiece_comes_about_and_leaves_no_more_than_it_says(
     assert piece.doc
 
 
-def test_it_is_told_of_every_showpiece_what_has_happened_then() -> None:
+def test_every_showpiece_has_a_description() -> None:
     assert PIECES.keys() == FACTS.keys()
 
 
@@ -136,14 +136,14 @@ def shown(session: Session, name: str) -> SearchOutcome:
 
 
 def is_there(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
-    """By an observer who has watched it all from the start."""
+    """Check the showpiece with observations that cover the whole run."""
     world = begin(session.nodes, session.world.rules.model, piece.sees)
     for action in found.actions:
         world = perform(world, action).world
     return bool(piece.check(world))
 
 
-# ---- what is done before anything else, and what may be lost
+# ---- initial actions and message loss
 
 
 def test_one_traitor_of_three_is_too_many_though_the_showpiece_is_of_two_of_four() -> None:
@@ -209,7 +209,7 @@ def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
     assert said.grounds[0] == "The run is outside the model: drop on a reliable link."
 
 
-# ---- what it goes by
+# ---- waypoints
 
 
 def test_what_a_showpiece_goes_by_is_brought_about_first() -> None:
@@ -232,7 +232,7 @@ def test_a_showpiece_that_is_there_goes_by_nothing() -> None:
     assert (found.trace, said.head) == ((), "This already holds: inversion.")
 
 
-def test_where_that_is_not_soon_found_another_way_is() -> None:
+def test_a_waypoint_that_is_not_found_quickly_is_skipped() -> None:
     alone = set_up("leases/fencing", {"clients": 1})
     found = shown(alone, "fenced")
     assert is_there(alone, alone.protocol.showpieces["fenced"], found)

@@ -37,7 +37,7 @@ def test_costs_can_be_looked_at_like_measures() -> None:
         summary.numbers("round")
 
 
-def test_a_measure_may_tell_nothing_or_several_numbers_but_no_words() -> None:
+def test_a_measure_may_return_nothing_or_several_numbers_but_no_text() -> None:
     world = begin(PAXOS.setup())
     for told, numbers in ((None, ()), (3, (3,)), ([1, Fraction(1, 2)], (1, Fraction(1, 2)))):
         assert measured(measure()(lambda _, told=told: told), world) == numbers

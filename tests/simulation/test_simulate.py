@@ -26,7 +26,7 @@ def test_run_i_of_several_uses_the_seed_plus_i() -> None:
     assert simulate(plan, runs=3, seed=7).outcomes[2] == run(plan, 9)
 
 
-def test_each_run_is_heard_of_as_it_ends() -> None:
+def test_each_run_is_reported_as_it_ends() -> None:
     heard: list[int] = []
     simulate(Plan(PAXOS), runs=3, heard=lambda outcome: heard.append(outcome.seed))
     assert heard == [0, 1, 2]
@@ -69,12 +69,12 @@ def test_a_known_bug_is_found_inside_the_model_and_its_trace_replays() -> None:
     assert replayed.outside() == first.outside == []
 
 
-def test_more_crashes_than_the_model_bears_are_told() -> None:
+def test_more_crashes_than_the_model_tolerates_are_reported() -> None:
     plan = Plan(PAXOS, odds=Odds(crashes=5, recover=0.0), policy="random")
     summary = simulate(plan, runs=5)
     assert not summary.bug
 
 
-def test_a_bad_ask_changes_nothing_and_is_told() -> None:
+def test_a_bad_ask_changes_nothing_and_is_reported() -> None:
     with pytest.raises(BadInput, match="unknown node 'p9'"):
         run(Plan(PAXOS, asks=["p9 Propose value=A"]))

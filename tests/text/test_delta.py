@@ -1,4 +1,4 @@
-"""What is told of a change: of long collections what came and went, of many nodes what is alike."""
+"""Describing changes: the difference for long collections, and one entry for nodes that agree."""
 
 import pytest
 
@@ -23,13 +23,13 @@ PAIRS = Map(dict.fromkeys(VALUES, 1))
         (VALUES, VALUES[::-1], ""),
     ],
 )
-def test_of_a_long_collection_it_is_told_what_came_and_what_went(
+def test_a_long_collection_shows_added_and_removed_entries(
     was: object, now: object, told: str
 ) -> None:
     assert delta(was, now) == told
 
 
-def test_what_a_tick_does_to_all_nodes_alike_is_told_once() -> None:
+def test_what_a_tick_does_to_all_nodes_alike_is_reported_once() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK", "tick", "deliver *", "tick")
     *_, tick = session.past()
     assert happened(tick) == "l1,l2,l3.r 1 → 2 · sends m4…m9"

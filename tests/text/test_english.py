@@ -1,4 +1,4 @@
-"""English sentences made of parts."""
+"""Lists, counts and punctuation in English sentences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Facts about narration: what is Markdown in it, and what is not."""
+"""The subset of Markdown that narration supports."""
 
 from __future__ import annotations
 

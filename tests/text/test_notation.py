@@ -1,4 +1,4 @@
-"""What is printed can be typed: the text form of values and commands."""
+"""The text form of values and commands: everything that is printed can be parsed back."""
 
 from __future__ import annotations
 
@@ -116,7 +116,7 @@ def test_a_printed_text_holds_no_control_character(sample: str) -> None:
         ("{a, b}", Map[str, int], "a in {a, b} is not a pair"),
     ],
 )
-def test_a_value_of_the_wrong_form_is_told_in_a_sentence(
+def test_a_value_of_the_wrong_form_is_reported_in_a_sentence(
     line: str, kind: Any, sentence: str
 ) -> None:
     with pytest.raises(BadInput) as error:
@@ -276,7 +276,7 @@ def test_the_lines_of_the_contract_are_understood(line: str) -> None:
         ("replay m" + "9" * 5000, "expected a message id"),
     ],
 )
-def test_a_line_that_is_no_command_is_told_in_a_sentence(line: str, sentence: str) -> None:
+def test_a_line_that_is_no_command_is_reported_in_a_sentence(line: str, sentence: str) -> None:
     with pytest.raises(BadInput) as error:
         parse(line)
     assert sentence in str(error.value)

@@ -1,4 +1,4 @@
-"""Text that a screen shows: measured in columns, clipped, wrapped, and never obeyed."""
+"""Styled text: widths, truncation, wrapping and the escaping of control characters."""
 
 from hypothesis import given
 from hypothesis import strategies as st
