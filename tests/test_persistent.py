@@ -1,4 +1,4 @@
-"""The playground runs the same where maps in C are missing."""
+"""Tests that the pure Python fallback behaves like `immutables.Map`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,9 @@ Changes = st.lists(st.tuples(st.booleans(), st.integers(0, 5), st.integers(0, 2)
 
 
 @given(st.sampled_from([0, SMALL - 1, 3 * SMALL]), Changes)
-def test_copied_maps_change_as_those_in_c(size: int, changes: list[tuple[bool, int, int]]) -> None:
+def test_copied_maps_behave_like_the_c_implementation(
+    size: int, changes: list[tuple[bool, int, int]]
+) -> None:
     others = dict.fromkeys(range(-size, 0), 0)
     copied, shared = CopiedMap(others), PersistentMap(others)
     for sets, key, value in changes:
@@ -32,7 +34,7 @@ def test_copied_maps_change_as_those_in_c(size: int, changes: list[tuple[bool, i
     assert pickle.loads(pickle.dumps(copied)) == copied
 
 
-def test_a_scenario_plays_alike_without_them() -> None:
+def test_a_scenario_plays_identically_with_the_fallback() -> None:
     play = (
         "import sys; sys.modules.update({}); from playground.cli.run import run; run(sys.argv[1:])"
     )

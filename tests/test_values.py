@@ -95,7 +95,7 @@ CHANGES: list[Callable[[Any], object]] = [
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_nothing_can_change_a_map(change: Callable[[Any], object]) -> None:
+def test_a_map_is_immutable(change: Callable[[Any], object]) -> None:
     m = Map({"a": 1})
     with pytest.raises(TypeError, match="a Map cannot change"):
         change(m)
@@ -145,7 +145,7 @@ def test_records_are_compared_by_type_and_fields() -> None:
     assert Point(1, 2) != Pixel(1, 2)  # type: ignore[comparison-overlap]
 
 
-def test_a_record_can_not_change() -> None:
+def test_a_record_is_immutable() -> None:
     point: Any = Point(1)
     with pytest.raises(AttributeError):
         point.x = 2

@@ -1,4 +1,4 @@
-"""Facts about the model: which actions leave its assumptions, and what is said of them."""
+"""Tests of which actions violate the model's assumptions, and how that is reported."""
 
 from __future__ import annotations
 
@@ -65,14 +65,14 @@ class Node(Role):
 
 
 def started(**assumptions: Any) -> World:
-    """Three nodes, and p1 has said A."""
+    """Return a world of three nodes in which p1 has sent A."""
     p = pids("p", 3)
     nodes = [Node(pid, tuple(q for q in p if q != pid)) for pid in p]
     return step(begin(nodes, Model(**assumptions)), Ask("p1", Go("A")))
 
 
 def left(world: World, *actions: Action) -> list[str]:
-    """What the actions leave, one after the other."""
+    """Apply the actions in order, and return the assumptions that they violate."""
     said = []
     for action in actions:
         result = perform(world, action)
@@ -90,27 +90,27 @@ FORGED = Envelope("p3", "p2", Say("B"))
     [Deliver(A), Ask("p2", Go("B")), Cut(frozenset({("p1", "p2")})), Heal()],
     ids=lambda a: type(a).__name__,
 )
-def test_what_every_model_allows(action: Action) -> None:
+def test_some_actions_are_allowed_in_every_model(action: Action) -> None:
     assert left(started(), action) == []
 
 
-def test_a_drop_leaves_reliable_links_only() -> None:
+def test_a_drop_violates_only_reliable_links() -> None:
     assert left(started(), Drop(A)) == ["reliable links: drop on a reliable link"]
     assert left(started(links=("lossy",)), Drop(A)) == []
 
 
-def test_a_drop_of_a_message_to_a_node_that_is_down_is_inside() -> None:
+def test_dropping_a_message_to_a_crashed_node_is_inside_the_model() -> None:
     assert left(started(crashes=1), Crash("p2"), Drop(A)) == []
 
 
 @pytest.mark.parametrize("action", [Duplicate(A), Replay(A)], ids=lambda a: type(a).__name__)
-def test_a_copy_leaves_links_that_do_not_duplicate(action: Action) -> None:
+def test_a_duplicate_violates_no_duplication(action: Action) -> None:
     what = type(action).__name__.lower()
     assert left(started(), action) == [f"no duplication: {what} on a link that does not duplicate"]
     assert left(started(links=("duplicating",)), action) == []
 
 
-def test_overtaking_leaves_fifo_links() -> None:
+def test_overtaking_violates_fifo() -> None:
     world = step(started(links=("fifo",)), Ask("p1", Go("B")))
     later = Envelope("p1", "p2", Say("B"))
     assert left(world, Deliver(later)) == ["fifo: reordering on a FIFO link"]
@@ -119,17 +119,17 @@ def test_overtaking_leaves_fifo_links() -> None:
 
 
 @pytest.mark.parametrize("auth", ["none", "channel"])
-def test_a_forgery_or_an_edit_leaves_what_receivers_believe(auth: str) -> None:
+def test_a_forgery_or_an_edit_violates_authentication(auth: str) -> None:
     assert left(started(auth=auth), Forge(FORGED)) == ["auth: forged Say"]
     assert left(started(auth=auth), Edit(A, Say("B"))) == ["auth: edited Say"]
 
 
 @pytest.mark.parametrize("auth", ["mac", "sig"])
-def test_where_receivers_see_a_bad_tag_a_forgery_is_inside(auth: str) -> None:
+def test_a_forgery_with_a_bad_tag_is_inside_the_model(auth: str) -> None:
     assert left(started(auth=auth), Forge(FORGED), Edit(A, Say("B"))) == []
 
 
-def test_a_cut_that_drops_loses_what_reliable_links_would_not() -> None:
+def test_a_dropping_partition_violates_reliable_links() -> None:
     cut = Cut(frozenset({("p1", "p2")}))
     lost = "reliable links: loss on reliable links across a partition"
     dropping = started(partitions="drop")
@@ -139,7 +139,7 @@ def test_a_cut_that_drops_loses_what_reliable_links_would_not() -> None:
     assert left(started(partitions="hold"), cut) == []
 
 
-def test_one_crash_more_than_the_model_bears_is_outside() -> None:
+def test_one_crash_too_many_violates_the_crash_bound() -> None:
     assert left(started(), Crash("p1")) == ["crash bound: 1 crash > 0"]
     world = started(crashes=1)
     assert left(world, Crash("p1")) == []
@@ -152,34 +152,34 @@ def test_a_crash_point_counts_when_it_is_reached() -> None:
     assert left(started(), Crash("p2", after=0), Deliver(A)) == ["crash bound: 1 crash > 0"]
 
 
-def test_a_recovery_leaves_a_crash_stop_model() -> None:
+def test_a_recovery_violates_a_crash_stop_model() -> None:
     world = step(started(crashes=1, recovery=False), Crash("p1"))
     assert left(world, Recover("p1")) == ["crash-stop: recovery of p1 in a crash-stop model"]
     assert left(step(started(crashes=1), Crash("p1")), Recover("p1")) == []
 
 
-def test_amnesia_leaves_stable_memory() -> None:
+def test_amnesia_violates_stable_memory() -> None:
     world = step(started(crashes=1), Crash("p1"))
     assert left(world, Recover("p1", amnesia=True)) == ["stable memory: amnesia of p1"]
 
 
-def test_one_traitor_more_than_the_model_bears_is_outside() -> None:
+def test_one_traitor_too_many_violates_the_byzantine_bound() -> None:
     world = started(byzantine=1)
     assert left(world, Corrupt("p1")) == []
     assert left(world, Corrupt("p1"), Corrupt("p2")) == ["byzantine bound: 2 traitors > 1"]
 
 
-def test_what_a_traitor_does_not_send_is_inside() -> None:
+def test_dropping_a_traitors_message_is_inside_the_model() -> None:
     world = step(started(byzantine=1), Corrupt("p1"))
     assert left(world, Drop(A)) == []
     assert left(world, Forge(Envelope("p1", "p3", Say("B")))) == []
 
 
-def test_an_input_may_be_one_that_nobody_should_ask() -> None:
+def test_an_input_may_violate_an_assumption() -> None:
     assert left(started(), Ask("p1", Cheat())) == ["operator: Cheat at p1"]
 
 
-def test_messages_that_are_late_leave_lock_step() -> None:
+def test_late_messages_violate_synchrony() -> None:
     world = started(timing="rounds")
     assert left(world, Tick()) == ["synchrony: 2 messages late for the round"]
     assert left(world, Deliver(A), Tick()) == ["synchrony: 1 message late for the round"]
@@ -187,18 +187,18 @@ def test_messages_that_are_late_leave_lock_step() -> None:
     assert left(arrived, Tick()) == []
 
 
-def test_rounds_end_only_where_there_are_some() -> None:
+def test_a_tick_needs_a_round_based_model() -> None:
     with pytest.raises(NotEnabled, match="there are no rounds to end: timing is async"):
         step(started(), Tick())
 
 
 def of_clients(model: Model, nodes: int = 4) -> World:
-    """So many nodes, and two clients."""
+    """Return a world with this many nodes and two clients."""
     names = pids("p", nodes)
     return begin([*(Node(pid, names) for pid in names), Client("c1"), Client("c2")], model)
 
 
-def test_of_roles_that_do_not_count_any_number_may_fail() -> None:
+def test_any_number_of_nodes_of_uncounted_roles_may_fail() -> None:
     clients = Crash("c1"), Crash("c2")
     some = of_clients(Model(crashes=1, among=Node))
     assert left(some, *clients, Crash("p1")) == []
@@ -207,7 +207,7 @@ def test_of_roles_that_do_not_count_any_number_may_fail() -> None:
     assert left(some, Corrupt("c1")) != []  # no theory of crashes bears a liar
 
 
-def test_it_takes_so_many_nodes_for_each_that_lies() -> None:
+def test_resilience_limits_traitors_by_cluster_size() -> None:
     liars = Model(byzantine=1, resilience=3, among=Node)
     assert left(of_clients(liars), Corrupt("c1"), Corrupt("p1")) == []
     assert left(of_clients(liars, 3), Corrupt("p1")) != []

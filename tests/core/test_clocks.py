@@ -1,4 +1,4 @@
-"""Facts about timed worlds: what clocks show, when timers are due, and what is too late."""
+"""Tests of timed worlds: clock readings, timer deadlines and late events."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class Time(Timer):
 
 
 class Heart(Role):
-    """Beats every 10, and remembers when it heard a beat."""
+    """Sends a heartbeat every 10 time units, and records when it last received one."""
 
     others: tuple[Pid, ...]
     heard: Moment | None = None
@@ -96,7 +96,7 @@ def fire(pid: Pid) -> Fire:
 
 
 def period(world: World) -> World:
-    """The next beat of all, heard by all."""
+    """Send and deliver the next heartbeat of every node."""
     world = elapsed(world, 10)
     for pid in world.rules.pids:
         world = step(world, fire(pid))
@@ -112,7 +112,7 @@ rates = st.fractions(Fraction(1, 8), 4, max_denominator=8)
 
 
 @given(at=times, reading=times, rate=rates, later=times)
-def test_a_clock_shows_a_time_exactly_when_it_says(
+def test_when_is_the_inverse_of_shows(
     at: Instant, reading: Instant, rate: Fraction, later: Instant
 ) -> None:
     clock = Clock(at, reading, rate)
@@ -120,7 +120,7 @@ def test_a_clock_shows_a_time_exactly_when_it_says(
 
 
 @given(now=times)
-def test_the_true_clock_shows_what_its_equal_computes(now: Instant) -> None:
+def test_the_perfect_clock_agrees_with_an_equal_computed_clock(now: Instant) -> None:
     other = Clock()
     assert other == PERFECT and other is not PERFECT
     assert (
@@ -128,31 +128,31 @@ def test_the_true_clock_shows_what_its_equal_computes(now: Instant) -> None:
     )
 
 
-def test_a_clock_that_stands_still_never_shows_a_later_time() -> None:
+def test_a_stopped_clock_never_shows_a_later_time() -> None:
     assert Clock(rate=Fraction(0)).when(Instant(1)) is None
 
 
-def test_another_rate_holds_from_now_on() -> None:
+def test_a_new_rate_applies_from_now_on() -> None:
     world = elapsed(hearts(), 4)
     world = elapsed(step(world, SetClock("p1", rate=Fraction(1, 2))), 4)
     assert [world.local_time(p) for p in ("p1", "p2")] == [6, 8]
 
 
-def test_a_strobe_sets_a_clock_to_the_real_time_and_leaves_its_rate() -> None:
+def test_a_strobe_sets_a_clock_to_real_time_and_keeps_its_rate() -> None:
     world = elapsed(step(hearts(), SetClock("p1", rate=Fraction(1, 2))), 8)
     world = elapsed(step(world, SetClock("p1", strobe=True)), 2)
     assert world.local_time("p1") == 9
 
 
-def test_only_where_timing_is_timed_there_are_clocks() -> None:
+def test_only_timed_models_have_clocks() -> None:
     with pytest.raises(AttributeError, match="p1 has no clock: timing is not timed"):
         hearts(Model()).local_time("p1")
 
 
-# ---- what can happen, and what is too late
+# ---- enabled and late events
 
 
-def test_a_timer_can_fire_from_the_instant_on_at_which_it_is_due() -> None:
+def test_a_timer_can_fire_once_it_is_due() -> None:
     world = hearts()
     assert list(enabled(world)) == [Elapse(Instant(10))]
     assert list(enabled(elapsed(world, 10)))[:2] == [fire("p1"), fire("p2")]
@@ -163,13 +163,13 @@ def test_a_slow_clock_makes_a_timer_late_by_real_time() -> None:
     assert list(enabled(elapsed(world, 10))) == [fire("p2"), Elapse(Instant(10))]
 
 
-def test_where_no_bound_is_known_messages_and_timers_may_take_any_time() -> None:
+def test_without_a_delay_bound_messages_and_timers_may_take_any_time() -> None:
     world = step(elapsed(hearts(), 10), fire("p1"))
     assert until_due(world) == 10
     assert outside(world, Elapse(Instant(1_000))) == []
 
 
-def test_where_delays_are_bounded_what_is_due_can_not_wait() -> None:
+def test_with_bounded_delays_a_due_event_blocks_time() -> None:
     world = elapsed(hearts(BOUND), 10)
     assert until_due(world) == 0
     world = step(step(world, fire("p1")), fire("p2"))
@@ -177,20 +177,20 @@ def test_where_delays_are_bounded_what_is_due_can_not_wait() -> None:
     assert until_due(elapsed(world, 2)) == 0
 
 
-def test_a_message_is_late_once_as_its_bound_goes_by() -> None:
+def test_a_message_is_reported_late_once_when_its_bound_passes() -> None:
     world = step(step(elapsed(hearts(BOUND), 10), fire("p1")), fire("p2"))
     assert outside(world, Elapse(Instant(2))) == []
     assert outside(world, Elapse(Instant(3))) == ["a message takes more than 2"]
     assert outside(elapsed(world, 3), Elapse(Instant(3))) == []
 
 
-def test_a_message_that_waits_at_a_cut_is_as_late() -> None:
+def test_a_message_held_at_a_partition_is_late_too() -> None:
     world = step(step(elapsed(hearts(BOUND), 10), fire("p1")), fire("p2"))
     world = step(world, Cut(frozenset({("p1", "p2"), ("p2", "p1")})))
     assert outside(world, Elapse(Instant(3))) == ["a message takes more than 2"]
 
 
-def test_a_message_to_a_node_that_is_down_is_lost_as_its_bound_goes_by() -> None:
+def test_a_message_to_a_crashed_node_is_lost_when_its_bound_passes() -> None:
     world = step(step(elapsed(hearts(BOUND), 10), fire("p1")), Crash("p2"))
     assert len(elapsed(world, 2).network) == 1
     late = perform(world, Elapse(Instant(3)))
@@ -198,12 +198,12 @@ def test_a_message_to_a_node_that_is_down_is_lost_as_its_bound_goes_by() -> None
     assert breaches(world, Elapse(Instant(3)), late) == []
 
 
-def test_where_no_bound_is_known_a_message_waits_for_a_node_that_is_down() -> None:
+def test_without_a_delay_bound_a_message_waits_for_a_crashed_node() -> None:
     world = step(step(elapsed(hearts(), 10), fire("p1")), Crash("p2"))
     assert len(elapsed(world, 1_000).network) == 1
 
 
-def test_where_delays_are_bounded_a_timer_that_waits_is_late() -> None:
+def test_with_bounded_delays_a_postponed_timer_is_late() -> None:
     assert outside(hearts(BOUND), Elapse(Instant(10))) == []
     assert outside(hearts(BOUND), Elapse(Instant(11))) == [
         "Time of p1 is late",
@@ -222,7 +222,7 @@ def test_a_rate_beyond_the_bound_on_drift_is_outside(rate: str) -> None:
     assert outside(hearts(replace(TIMED, drift=Fraction(1, 10))), change) == []
 
 
-def test_a_clock_that_jumps_is_outside_by_hand_or_by_strobe() -> None:
+def test_a_clock_jump_by_offset_or_strobe_is_outside() -> None:
     world = elapsed(step(hearts(), SetClock("p1", rate=Fraction(1, 2))), 10)
     assert outside(world, SetClock("p1", offset=Instant(-2))) == ["clock of p1 set by -2"]
     assert outside(world, SetClock("p1", strobe=True)) == ["clock of p1 set by 5"]
@@ -231,27 +231,27 @@ def test_a_clock_that_jumps_is_outside_by_hand_or_by_strobe() -> None:
     assert outside(world, both) == ["clock of p1 at rate 2", "clock of p1 set by 5"]
 
 
-# ---- what repeats
+# ---- repeating states
 
 
-def test_a_run_that_only_beats_hearts_repeats_but_for_the_hour() -> None:
+def test_a_run_of_heartbeats_repeats_up_to_a_time_shift() -> None:
     once = period(hearts())
     assert once != period(once)
     assert canonical(once) == canonical(period(once))
 
 
-def test_a_moment_counts_by_how_far_it_is_from_now() -> None:
+def test_a_moment_is_compared_by_its_distance_from_now() -> None:
     once = period(hearts())
     assert canonical(once) != canonical(elapsed(once, 5)) != canonical(elapsed(once, 6))
 
 
 class Waiter(Role):
-    """Waits till 10."""
+    """Waits until time 10."""
 
     until: Deadline
 
 
-def test_a_deadline_that_is_past_counts_for_nothing_more() -> None:
+def test_all_past_deadlines_are_equivalent() -> None:
     world = begin([Waiter("p1", Instant(10))], TIMED)
     forms = [canonical(elapsed(world, by)) for by in (0, 9, 10, 99)]
     assert forms[0] != forms[1] != forms[2] == forms[3]
@@ -262,12 +262,12 @@ def test_a_deadline_that_is_past_counts_for_nothing_more() -> None:
 
 @always()
 def silence_is_short(system: System) -> Verdict:
-    """Nobody is alone for more than 10."""
+    """No node goes without a heartbeat for more than 10 time units."""
     hearts = system.up(Heart)
     return all(system.local_time(h.pid) - (h.heard or 0) <= 10 for h in hearts)
 
 
-def test_a_property_that_reads_clocks_is_asked_as_time_passes() -> None:
+def test_a_property_that_reads_clocks_is_checked_as_time_passes() -> None:
     before = hearts()
     monitor = Monitor([silence_is_short], ())
     monitor.first(before)
@@ -275,7 +275,7 @@ def test_a_property_that_reads_clocks_is_asked_as_time_passes() -> None:
     assert not verdict
 
 
-def test_a_search_goes_through_time_to_its_end() -> None:
+def test_a_search_advances_time_up_to_its_limit() -> None:
     report = explore(hearts(BOUND), [], Faults(until=Instant(22)))
     assert report.complete
     assert report.worlds == 58

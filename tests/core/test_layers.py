@@ -1,4 +1,4 @@
-"""Layers: a node may be a stack, and all that happens inside it is one atomic step."""
+"""Tests of layered nodes, whose internal events form one atomic step."""
 
 from __future__ import annotations
 
@@ -114,7 +114,7 @@ class Top(Role):
 
 
 class Passing(Role):
-    """It has nothing to say to what the layer below tells."""
+    """Has no handler for the outputs of its lower layer."""
 
     low: Role = layer()
 
@@ -129,49 +129,49 @@ def values(world: World, pid: Pid) -> dict[str, object]:
 
 
 def pinged() -> World:
-    """q's stack has heard the 5 that the lowest layer of p was asked to send."""
+    """Return the world after q has received the 5 that p's lowest layer sent."""
     world = step(stacked(), Ask("p", Go(5)))
     return step(world, Deliver(world.network.heads()[0]))
 
 
-def test_a_forgery_is_for_the_layer_that_takes_such_a_message() -> None:
+def test_a_forgery_goes_to_the_layer_that_handles_its_type() -> None:
     world = step(stacked(), Forge(Envelope("q", "p", Ping(5))))
     [forged] = world.network.heads()
     assert forged.path == ("mid", "low")
     assert values(step(world, Deliver(forged)), "p")["mid.low.seen"] == 5
 
 
-def test_an_input_finds_the_highest_layer_that_takes_it() -> None:
+def test_an_input_goes_to_the_highest_layer_that_handles_it() -> None:
     [envelope] = step(stacked(), Ask("p", Go(5))).network.heads()
     assert (envelope.message, envelope.path) == (Ping(5), ("mid", "low"))
 
 
-def test_a_message_finds_its_layer_and_what_it_tells_goes_up_in_the_same_step() -> None:
+def test_a_message_reaches_its_layer_and_the_outputs_go_up_in_the_same_step() -> None:
     assert values(pinged(), "q") == {
         "total": 50, "mid.heard": 1, "mid.low.boots": 0, "mid.low.seen": 5,
     }  # fmt: skip
 
 
-def test_the_steps_between_layers_are_told_and_only_the_top_speaks_for_the_node() -> None:
+def test_events_between_layers_are_recorded_and_only_the_top_layer_outputs() -> None:
     world = step(stacked(), Ask("p", Go(5)))
     [node_step] = perform(world, Deliver(world.network.heads()[0])).node_steps
     told = [e for e in node_step.effects if isinstance(e, Emit | Indicate)]
     assert told == [Indicate("mid.low", Heard(5)), Indicate("mid", Heard(50)), Emit(Sum(50))]
 
 
-def test_what_no_layer_above_hears_leaves_the_node() -> None:
+def test_an_output_that_no_layer_handles_leaves_the_node() -> None:
     world = begin([Passing("p", Low("p", ("q",))), Passing("q", Low("q", ("p",)))])
     world = step(world, Ask("p", Go(5)))
     [node_step] = perform(world, Deliver(world.network.heads()[0])).node_steps
     assert list(node_step.effects) == [Emit(Heard(5), ("low",))]
 
 
-def test_a_request_reaches_the_highest_part_of_the_layer_that_takes_it() -> None:
+def test_a_request_reaches_the_highest_sublayer_that_handles_it() -> None:
     asked = step(stacked(), Ask("p", Start())).network.heads()
     assert asked == step(stacked(), Ask("p", Go(7))).network.heads()
 
 
-def test_a_request_that_no_part_of_the_layer_takes_is_a_mistake_of_the_protocol() -> None:
+def test_an_unhandled_request_is_an_error_of_the_protocol() -> None:
     class Asking(Role):
         mid: Role = layer()
 
@@ -197,7 +197,7 @@ def test_a_request_goes_down_in_the_same_step() -> None:
     assert [e.message for e in outcome.world.network.heads()] == [Ping(3)]
 
 
-def test_a_timer_wakes_the_layer_that_set_it() -> None:
+def test_a_timer_fires_in_the_layer_that_set_it() -> None:
     world = stacked()
     [timer] = [t for pid, t in world.timers if pid == "p"]
     assert (timer.path, timer.bare, str(timer)) == (("mid", "low"), Beat(), "mid.low.Beat()")
@@ -239,7 +239,7 @@ def test_worlds_of_stacks_have_a_canonical_form() -> None:
     assert canonical(pinged()) == canonical(pinged()) != canonical(stacked())
 
 
-def test_an_input_that_no_layer_takes_is_refused() -> None:
+def test_an_input_that_no_layer_handles_is_refused() -> None:
     class Other(Input):
         pass
 

@@ -25,7 +25,7 @@ class Retry(Timer):
 
 
 class Voter(Role):
-    """Remembers ballots in every way in which a field can hold some."""
+    """Stores ballots in every kind of container that a field can hold."""
 
     plain: Round = 0
     number: Number | None = None
@@ -47,7 +47,7 @@ def world(*nodes: Voter, bids: tuple[Envelope, ...] = ()) -> World:
 
 
 def voter(a: int, b: int) -> Voter:
-    """One that holds both ballots in many places."""
+    """Return a voter that stores both ballots in many places."""
     return Voter(
         "v", a, (b, "p"), frozenset({(a, "q"), (b, "p")}), Map({"q": (a, "q")}), (a, b, a), size=7
     )
@@ -113,13 +113,13 @@ def test_copies_of_a_message_count_once() -> None:
     assert canonical(one) == canonical(two)
 
 
-def test_who_is_down_counts() -> None:
+def test_the_set_of_crashed_nodes_counts() -> None:
     up = world(Voter("v"), Voter("w"))
     assert canonical(up) != canonical(step(up, Crash("v")))
 
 
 @given(ROUNDS, ROUNDS, ROUNDS, ROUNDS)
-def test_a_ballot_that_comes_closer_to_the_one_above_it_will_overtake_it(
+def test_a_ballot_that_gains_on_a_higher_one_is_overtaking(
     low: int, gap: int, later: int, then: int
 ) -> None:
     before, after = world(voter(low, low + gap)), world(voter(later, later + then))

@@ -68,7 +68,7 @@ def delivered(world: World) -> World:
 
 
 def left(world: World, action: core.Action) -> list[str]:
-    """The assumptions that the action leaves, and how."""
+    """Return the assumptions that the action violates, with their descriptions."""
     found = breaches(world, action, perform(world, action))
     return [f"{b.assumption}: {b.what}" for b in found]
 
@@ -91,9 +91,7 @@ def test_a_round_ends_when_its_messages_have_arrived_or_are_lost() -> None:
     assert list(enabled(delivered(after(world, Drop(hello("p1", "p2")))))) == [Tick()]
 
 
-def test_all_that_are_up_hear_the_tick_at_once_and_what_they_send_arrives_in_the_new_round() -> (
-    None
-):
+def test_all_running_nodes_tick_at_once_and_send_into_the_new_round() -> None:
     world = delivered(after(started(), Crash("p3"), Tick()))
     assert [node.round for node in world.up(Node)] == [1, 1]
     assert heard(world, "p1") == {("p2", 1)}
@@ -107,7 +105,7 @@ def test_without_rounds_there_is_no_tick() -> None:
         step(world, Tick())
 
 
-def test_what_is_on_its_way_at_a_tick_is_late() -> None:
+def test_a_message_in_flight_at_a_tick_is_late() -> None:
     world = after(started(), Tick())
     assert left(delivered(world), Tick()) == []
     assert left(world, Tick()) == ["synchrony: 6 messages late for the round"]
@@ -115,13 +113,13 @@ def test_what_is_on_its_way_at_a_tick_is_late() -> None:
     assert left(one, Tick()) == ["synchrony: 1 message late for the round"]
 
 
-def test_what_a_traitor_sent_is_never_late() -> None:
+def test_a_traitors_message_is_never_late() -> None:
     cut = Cut(frozenset({("p1", "p2")}))
     world = delivered(after(started(), Corrupt("p1"), Tick(), cut))
     assert left(world, Tick()) == []
 
 
-def test_what_was_for_a_node_that_is_down_vanishes_at_the_tick() -> None:
+def test_messages_to_a_crashed_node_are_lost_at_the_tick() -> None:
     world = delivered(after(started(), Tick(), Crash("p3")))
     assert {e.dst for e in world.network} == {"p3"}
     assert left(world, Tick()) == []
@@ -130,7 +128,7 @@ def test_what_was_for_a_node_that_is_down_vanishes_at_the_tick() -> None:
     assert {e.message.round for e in ended.world.network if isinstance(e.message, Hello)} == {2}
 
 
-def test_a_node_that_crashes_in_a_round_reaches_any_of_the_others_in_it() -> None:
+def test_a_node_that_crashes_in_a_round_may_reach_any_subset() -> None:
     """Its messages may be lost: they count as never sent."""
     world = after(started(n=4), Tick(), Crash("p1"))
     assert left(world, Drop(hello("p1", "p2"))) == []
@@ -138,19 +136,19 @@ def test_a_node_that_crashes_in_a_round_reaches_any_of_the_others_in_it() -> Non
     assert left(world, Drop(hello("p2", "p4"))) == ["reliable links: drop on a reliable link"]
 
 
-def test_without_rounds_what_a_node_sent_before_it_crashed_is_on_its_way() -> None:
+def test_without_rounds_messages_sent_before_a_crash_stay_in_flight() -> None:
     world = after(started(replace(ROUNDS, timing="async")), core.Forge(hello("p1", "p2")))
     assert left(after(world, Crash("p1")), Drop(hello("p1", "p2"))) != []
 
 
-def test_a_crash_in_the_middle_of_a_tick_cuts_the_sends_of_one_node_short() -> None:
+def test_a_crash_during_a_tick_truncates_one_nodes_sends() -> None:
     world = after(started(n=4), Crash("p2", after=1), Tick())
     assert sorted(e.dst for e in world.network if e.src == "p2") == ["p1"]
     assert len([e for e in world.network if e.src == "p3"]) == 3
     assert world.down == {"p2"}
 
 
-# ---- a crash is the mildest of treasons
+# ---- a crash is a special case of a Byzantine fault
 
 
 GENERALS = Model(timing="rounds", byzantine=1)
@@ -182,13 +180,13 @@ def test_a_traitor_that_crashes_counts_once(before: core.Action, then: core.Acti
     assert left(after(started(GENERALS), before), then) == []
 
 
-def test_where_nobody_may_lie_crashes_have_a_bound_of_their_own() -> None:
+def test_without_traitors_crashes_have_their_own_bound() -> None:
     assert left(started(), Crash("p1")) == []
     assert left(after(started(), Crash("p1")), Crash("p2")) == ["crash bound: 2 crashes > 1"]
     assert left(after(started(), Crash("p1")), Corrupt("p2")) == ["byzantine bound: 1 traitor > 0"]
 
 
-def test_a_traitor_may_say_the_same_twice() -> None:
+def test_a_traitor_may_duplicate_its_messages() -> None:
     world = after(started(), Corrupt("p1"), Tick())
     assert left(world, Duplicate(hello("p1", "p2"))) == []
     assert left(world, Duplicate(hello("p2", "p1"))) != []

@@ -1,4 +1,4 @@
-"""Facts about the one step function: what each action does to a world, and what it refuses."""
+"""Tests of the step function: the effect of each action, and when it is refused."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ class Heard(Decision):
 
 
 class Node(Role):
-    """Writes down what it is told, answers, and is easily upset."""
+    """Logs the numbers that it receives, replies, and raises on some inputs."""
 
     others: tuple[Pid, ...]
     log: tuple[int, ...] = stable(())
@@ -188,7 +188,7 @@ ASKED = step(started(), Ask("p1", Go(1)))
 # ---- messages
 
 
-def test_what_is_sent_is_in_flight_until_it_arrives() -> None:
+def test_a_message_is_in_flight_until_it_is_delivered() -> None:
     assert flying(ASKED) == ["Ping(1) p1>p2", "Ping(1) p1>p3"]
     world = step(ASKED, Deliver(ping()))
     assert flying(world) == ["Ping(1) p1>p3", "Pong(1) p2>p1"]
@@ -207,7 +207,7 @@ def test_a_duplicate_arrives_as_often_as_there_are_copies() -> None:
     assert flying(world) == ["Ping(1) p1>p3", "Pong(1) p2>p1", "Pong(1) p2>p1"]
 
 
-def test_a_replay_is_one_more_copy_of_what_is_gone() -> None:
+def test_a_replay_resends_a_delivered_message() -> None:
     world = after(ASKED, Deliver(ping()), Replay(ping()), Deliver(ping()))
     assert node(world, "p2").log == (1, 1)
 
@@ -217,7 +217,7 @@ def test_a_forgery_arrives_like_any_message() -> None:
     assert node(after(ASKED, Forge(forged), Deliver(forged)), "p2").log == (9,)
 
 
-def test_an_edited_message_says_something_else() -> None:
+def test_an_edit_replaces_the_message() -> None:
     world = after(ASKED, Edit(ping(), Ping(9)), Deliver(ping(n=9)))
     assert node(world, "p2").log == (9,)
     assert world.network.count(ping()) == 0
@@ -242,17 +242,17 @@ def test_a_message_that_a_role_does_not_know_is_ignored() -> None:
 
 
 @pytest.mark.parametrize("action", [Deliver, Drop, Duplicate])
-def test_what_is_not_in_flight_can_not_be_delivered_dropped_or_duplicated(action: Any) -> None:
+def test_only_a_message_in_flight_can_be_delivered_dropped_or_duplicated(action: Any) -> None:
     with pytest.raises(NotEnabled, match=r"Ping\(7\) p1>p2 is not in flight"):
         step(ASKED, action(ping(n=7)))
 
 
-def test_a_step_tells_what_it_sent() -> None:
+def test_a_step_records_its_sent_messages() -> None:
     assert perform(started(), Ask("p1", Go(1))).sent == (ping(), ping(dst="p3"))
     assert perform(ASKED, Forge(ping(n=9))).sent == (ping(n=9),)
 
 
-# ---- networks in order
+# ---- FIFO networks
 
 
 FIFO = Model(links=("fifo",))
@@ -270,28 +270,28 @@ def test_links_do_not_wait_for_each_other() -> None:
     assert flying(world) == ["Pong(1) p2>p1", "Pong(1) p3>p1"]
 
 
-def test_who_meddles_may_break_the_order_of_a_fifo_link() -> None:
+def test_the_user_may_reorder_a_fifo_link() -> None:
     world = after(started(FIFO), Ask("p1", Go(1)), Ask("p1", Go(2)), Deliver(ping(n=2)))
     assert node(world, "p2").log == (2,)
     assert world.network.is_next(ping())
 
 
-def test_a_duplicate_stands_at_the_end_of_its_link() -> None:
+def test_a_duplicate_joins_the_end_of_its_link() -> None:
     world = after(started(FIFO), Ask("p1", Go(1)), Ask("p1", Go(2)), Duplicate(ping()))
     assert [e.message for e in world.network if e.dst == "p2"] == [Ping(1), Ping(2), Ping(1)]
 
 
-# ---- what a node sends to itself
+# ---- messages to the node itself
 
 
-def test_what_a_node_sends_to_itself_it_handles_in_the_same_step() -> None:
+def test_a_node_handles_its_own_messages_in_the_same_step() -> None:
     result = perform(started(), Ask("p1", Talk(2)))
     assert node(result.world, "p1").echoes == 3
     assert flying(result.world) == ["Echo(2) p1>p2", "Echo(2) p1>p3"]
     assert [type(h.event).__name__ for h in result.node_steps] == ["Talk", "Echo", "Echo", "Echo"]
 
 
-def test_a_node_that_sends_to_itself_without_end_fails() -> None:
+def test_a_node_that_sends_to_itself_forever_fails() -> None:
     with pytest.raises(HandlerFailed, match="forever"):
         step(started(), Ask("p1", Talk(10_000)))
 
@@ -311,13 +311,13 @@ def test_a_handler_that_raises_leaves_the_world_as_it_was() -> None:
     assert node(before, "p1").log == ()
 
 
-def test_what_fails_in_a_library_is_told_with_the_line_that_called_it() -> None:
+def test_a_failure_in_a_library_is_reported_with_the_calling_line() -> None:
     with pytest.raises(ValueError, match="boom") as error:
         Fraction("boom")
     assert Path(__file__).name in str(HandlerFailed("p1", None, error.value))
 
 
-def test_a_message_to_nobody_fails_and_tells_who_is_near() -> None:
+def test_a_message_to_an_unknown_node_fails_with_a_suggestion() -> None:
     with pytest.raises(HandlerFailed, match=r"there is no node p33; did you mean p3\?"):
         step(ASKED, Ask("p1", Stray("p33")))
 
@@ -330,7 +330,7 @@ def test_two_nodes_can_not_have_one_name() -> None:
 # ---- inputs and timers
 
 
-def test_nobody_can_be_asked_what_it_does_not_take() -> None:
+def test_an_input_without_a_handler_is_refused() -> None:
     class Other(Input):
         pass
 
@@ -339,7 +339,7 @@ def test_nobody_can_be_asked_what_it_does_not_take() -> None:
 
 
 @pytest.mark.parametrize("action", [Ask("p9", Go(1)), Crash("p9"), Recover("p9")])
-def test_an_absent_node_is_told_from_those_that_there_are(action: Action) -> None:
+def test_the_error_for_an_unknown_node_lists_the_existing_ones(action: Action) -> None:
     with pytest.raises(NotEnabled, match="there is no node p9"):
         step(ASKED, action)
 
@@ -374,7 +374,7 @@ def test_messages_to_a_node_that_is_down_stay_in_flight() -> None:
 
 
 @pytest.mark.parametrize("action", [Ask("p2", Go(1)), Crash("p2"), Crash("p2", 1)])
-def test_who_is_down_does_nothing(action: Action) -> None:
+def test_a_crashed_node_takes_no_steps(action: Action) -> None:
     with pytest.raises(NotEnabled, match="p2 is down"):
         step(step(ASKED, Crash("p2")), action)
 
@@ -405,7 +405,7 @@ def test_a_crash_in_the_middle_of_a_broadcast_reaches_some(k: int, reached: list
     assert result.world.timers == frozenset()
 
 
-def test_what_an_observer_has_seen_of_a_crashed_node_stays_seen() -> None:
+def test_observations_of_a_crashed_node_persist() -> None:
     world = after(ASKED, Deliver(ping()), Deliver(Envelope("p2", "p1", Pong(1))), Crash("p1"))
     assert world.seen(heard) == {("p1", Heard(1))}
 
@@ -429,7 +429,7 @@ def test_only_a_node_that_is_down_recovers() -> None:
         step(ASKED, Recover("p2"))
 
 
-# ---- cuts
+# ---- partitions
 
 
 def test_a_cut_works_in_one_direction() -> None:
@@ -437,7 +437,7 @@ def test_a_cut_works_in_one_direction() -> None:
     assert undeliverable(world, Envelope("p2", "p1", Pong(1))) == "the link p2>p1 is cut"
 
 
-def test_what_is_held_at_a_cut_arrives_when_it_is_mended() -> None:
+def test_a_message_held_at_a_partition_arrives_after_healing() -> None:
     world = step(ASKED, Cut(link("p1", "p2")))
     with pytest.raises(NotEnabled, match="the link p1>p2 is cut"):
         step(world, Deliver(ping()))
@@ -445,7 +445,7 @@ def test_what_is_held_at_a_cut_arrives_when_it_is_mended() -> None:
     assert step(world, Heal()).cuts == frozenset()
 
 
-def test_a_cut_that_drops_swallows_what_is_in_flight_and_what_is_sent() -> None:
+def test_a_dropping_partition_loses_old_and_new_messages() -> None:
     asked = step(started(Model(partitions="drop")), Ask("p1", Go(1)))
     cut = perform(asked, Cut(link("p1", "p2")))
     assert cut.lost == (ping(),) and flying(cut.world) == ["Ping(1) p1>p3"]
@@ -470,7 +470,7 @@ ACTIONS = st.lists(
 
 
 def meddled(world: World, choices: Iterable[tuple[str, int]]) -> World:
-    """What comes of these choices, as far as they are possible."""
+    """Apply those of the chosen actions that are possible."""
     for what, which in choices:
         pid = everybody[which % 3]
         messages = list(world.network) or [ping()]
@@ -502,7 +502,7 @@ def test_the_same_actions_lead_to_equal_worlds(
 
 
 @given(ACTIONS)
-def test_a_step_changes_no_world_that_was_there_before(choices: list[tuple[str, int]]) -> None:
+def test_a_step_does_not_mutate_earlier_worlds(choices: list[tuple[str, int]]) -> None:
     before = meddled(started(), choices)
     shown, value = repr(before), hash(before)
     for action in enabled(before):
@@ -511,7 +511,7 @@ def test_a_step_changes_no_world_that_was_there_before(choices: list[tuple[str, 
 
 
 @given(ACTIONS)
-def test_what_is_enabled_is_possible(choices: list[tuple[str, int]]) -> None:
+def test_every_enabled_action_can_be_applied(choices: list[tuple[str, int]]) -> None:
     world = meddled(started(), choices)
     for action in enabled(world):
         step(world, action)
@@ -524,7 +524,7 @@ def test_worlds_are_equal_whatever_the_order_in_which_messages_were_sent() -> No
     assert list(enabled(one)) == list(enabled(two))
 
 
-def test_what_happens_does_not_depend_on_the_hash_seed() -> None:
+def test_runs_do_not_depend_on_the_hash_seed() -> None:
     program = (
         "from tests.core.test_step import *\n"
         "world = after(started(), Ask('p1', Go(1)), Ask('p2', Go(2)), Ask('p3', Talk(1)))\n"

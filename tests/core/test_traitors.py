@@ -1,4 +1,4 @@
-"""Facts about traitors, and about the keys that they have and have not."""
+"""Tests of Byzantine nodes, and of what the adversary can do with their keys."""
 
 from __future__ import annotations
 
@@ -105,20 +105,20 @@ def got(world: World, pid: Pid) -> frozenset[Signed]:
 GO = Ask("p1", Go("A"))
 
 
-def test_a_traitor_without_a_strategy_goes_on_as_before() -> None:
+def test_a_traitor_without_a_strategy_keeps_its_behaviour() -> None:
     world = after(started(), Corrupt("p1"), GO)
     assert world.network.count(said("A", "p1")) == 1
     assert [node.pid for node in world.correct(Node)] == ["p2", "p3"]
 
 
-def test_with_a_strategy_it_keeps_its_fields_and_gets_those_of_the_strategy() -> None:
+def test_a_strategy_keeps_the_nodes_fields_and_adds_its_own() -> None:
     world = after(started(), Corrupt("p1", Liar), GO)
     node = cast(Liar, world.nodes["p1"])
     assert (node.mood, node.lies, node.others) == ("honest", 1, ("p2", "p3"))
     assert world.network.count(said("not A", "p1")) == 1
 
 
-def test_its_messages_are_the_users_to_edit_drop_and_forge() -> None:
+def test_a_traitors_messages_may_be_edited_dropped_and_forged() -> None:
     world = after(started("channel"), Corrupt("p1"), GO)
     for action in (
         Edit(said("A", "p1"), Say(Signed("B", "p1"))),
@@ -128,14 +128,14 @@ def test_its_messages_are_the_users_to_edit_drop_and_forge() -> None:
         assert left(world, action) == []
 
 
-def test_those_of_others_are_not() -> None:
+def test_tampering_with_other_messages_is_outside_the_model() -> None:
     world = after(started("channel"), Corrupt("p2"), GO)
     assert left(world, Edit(said("A", "p1"), Say(Signed("B", "p1")))) == ["auth: edited Say"]
     assert left(world, Drop(said("A", "p1"))) == ["reliable links: drop on a reliable link"]
     assert left(world, Forge(said("C", "p1"))) == ["auth: forged Say"]
 
 
-def test_there_are_no_more_traitors_than_the_theory_bears() -> None:
+def test_too_many_traitors_violate_the_byzantine_bound() -> None:
     assert left(started(), Corrupt("p1")) == []
     assert left(after(started(), Corrupt("p1")), Corrupt("p1", Liar)) == []
     assert left(after(started(), Corrupt("p1")), Corrupt("p2")) == [
@@ -147,18 +147,18 @@ def test_there_are_no_more_traitors_than_the_theory_bears() -> None:
 # ---- signatures
 
 
-def test_nobody_can_sign_for_a_node_whose_key_it_lacks() -> None:
+def test_a_signature_cannot_be_forged_without_the_key() -> None:
     with pytest.raises(NotEnabled, match="refused: p1 never signed B, and you do not hold its key"):
         step(after(started(), GO, Corrupt("p3")), Forge(said("B", "p1", src="p3")))
 
 
-def test_nor_hide_such_a_signature_under_an_own_one() -> None:
+def test_a_forged_signature_cannot_be_nested_in_a_genuine_one() -> None:
     inner = Signed(Signed("B", "p1"), "p3")
     with pytest.raises(NotEnabled, match="p1 never signed B"):
         step(after(started(), Corrupt("p3")), Forge(Envelope("p3", "p2", Say(inner))))
 
 
-def test_a_traitor_can_pass_on_what_others_have_signed() -> None:
+def test_a_traitor_can_forward_the_signatures_of_others() -> None:
     world = after(started(), GO, Corrupt("p3"), Forge(said("A", "p1", src="p3")))
     world = after(world, Deliver(said("A", "p1", src="p3")))
     assert got(world, "p2") == {Signed("A", "p1")}
@@ -169,7 +169,7 @@ def test_with_the_key_anything_can_be_signed() -> None:
     assert got(world, "p2") == {Signed("B", "p1")}
 
 
-def test_who_gets_a_signed_message_can_show_it_to_others() -> None:
+def test_the_receiver_of_a_signed_message_can_forward_it() -> None:
     world = after(started(), Ask("p1", Poll("A")), Corrupt("p3"))
     shown = Envelope("p3", "p2", Say(Signed(Vote("A"), "p1")))
     assert got(after(world, Forge(shown), Deliver(shown)), "p2") == {Signed(Vote("A"), "p1")}
@@ -182,7 +182,7 @@ def tagged(word: str, by: Pid, good: str, src: Pid = "", dst: Pid = "p2") -> Env
 
 
 @pytest.mark.parametrize("auth", ["mac", "sig"])
-def test_a_code_is_made_by_its_author_or_its_receiver(auth: Auth) -> None:
+def test_a_mac_can_be_made_by_its_author_or_its_receiver(auth: Auth) -> None:
     world = after(started(auth), Corrupt("p1"))
     step(world, Forge(tagged("A", "p1", "p2 p3")))
     step(world, Forge(tagged("A", "p3", "p1", src="p1")))
@@ -191,7 +191,7 @@ def test_a_code_is_made_by_its_author_or_its_receiver(auth: Auth) -> None:
 
 
 @pytest.mark.parametrize("auth", ["mac", "sig"])
-def test_codes_that_were_sent_may_be_passed_on_all_or_some_of_them(auth: Auth) -> None:
+def test_any_subset_of_sent_macs_may_be_forwarded(auth: Auth) -> None:
     world = after(started(auth), Corrupt("p1"), Ask("p3", Tell("A")))
     for good in ("p1 p2", "p2", ""):
         step(world, Forge(tagged("A", "p3", good, src="p1")))
@@ -200,24 +200,24 @@ def test_codes_that_were_sent_may_be_passed_on_all_or_some_of_them(auth: Auth) -
 
 
 @pytest.mark.parametrize(("good", "heard"), [("p2", True), ("p3", False), ("", False)])
-def test_who_finds_no_good_code_for_itself_rejects_the_message(good: str, heard: bool) -> None:
+def test_a_receiver_without_a_valid_mac_rejects_the_message(good: str, heard: bool) -> None:
     world = after(started("mac"), Corrupt("p1"), Forge(letter := tagged("A", "p1", good)))
     arrived = perform(world, Deliver(letter))
     assert (arrived.rejected is None) == heard == bool(got(arrived.world, "p2"))
 
 
-def test_where_there_are_no_tags_nobody_looks_at_codes() -> None:
+def test_macs_are_not_checked_without_authentication() -> None:
     world = after(started("channel"), Forge(letter := tagged("A", "p3", "", src="p1")))
     assert got(step(world, Deliver(letter)), "p2")
 
 
-def test_without_signatures_a_claim_is_but_a_claim() -> None:
+def test_without_signatures_a_signed_value_can_be_fabricated() -> None:
     world = after(started("channel"), Corrupt("p3"), Forge(said("B", "p1", src="p3")))
     assert world.network.count(said("B", "p1", src="p3")) == 1
 
 
 @pytest.mark.parametrize("auth", ["mac", "sig"])
-def test_what_pretends_to_be_from_another_is_rejected_as_it_arrives(auth: Auth) -> None:
+def test_a_spoofed_message_is_rejected_on_arrival(auth: Auth) -> None:
     world = after(started(auth), GO, Corrupt("p3"))
     forgery = Forge(said("A", "p1"))
     assert left(world, forgery) == []

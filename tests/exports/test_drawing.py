@@ -1,4 +1,4 @@
-"""The space-time diagram outside of the screen."""
+"""Tests of the exported space-time diagram."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_an_arrow_of_the_picture_begins_where_its_message_was_sent() -> None:
     assert len([e for e in picture.iter(f"{SVG}line") if e.get("class") == "flying"]) == 3
 
 
-def test_no_arrow_looks_as_if_a_node_between_had_passed_the_message_on() -> None:
+def test_no_arrow_appears_to_be_relayed_by_a_node_in_between() -> None:
     session = Session(load("commit/two_phase_commit"))
     for line in ("ask c Begin", "deliver Prepare c>*"):  # each arrives a lane and a row further
         session.say(line)
@@ -52,7 +52,7 @@ def test_no_arrow_looks_as_if_a_node_between_had_passed_the_message_on() -> None
     assert [arrow.tag for arrow in arrows] == [f"{SVG}line", f"{SVG}path", f"{SVG}path"]
 
 
-def test_what_is_still_in_flight_is_named_below_the_lane_of_its_receiver() -> None:
+def test_messages_in_flight_are_named_below_their_receivers_lane() -> None:
     drawn = as_svg(paxos("ask p1 Propose value=A", "ask p2 Propose value=B", "deliver m1"), "on")
     lanes = {told: x for x, _, told in texts(drawn, "name")}
     below = {x: told for x, _, told in texts(drawn, "dim") if told.startswith("m")}
@@ -66,12 +66,12 @@ def test_a_lane_is_dotted_while_its_node_is_down() -> None:
 
 
 def texts(drawn: str, style: str) -> list[tuple[float, float, str]]:
-    """Where each text of this style stands."""
+    """Return the position of each text of this style."""
     found = [e for e in ElementTree.fromstring(drawn).iter(f"{SVG}text") if e.get("class") == style]
     return [(float(e.get("x", "")), float(e.get("y", "")), e.text or "") for e in found]
 
 
-def test_what_stands_on_the_last_lane_leaves_the_notes_alone() -> None:
+def test_labels_on_the_last_lane_do_not_overlap_the_notes() -> None:
     session = Session(load("commit/two_phase_commit"))
     for line in ("ask c Begin", "deliver Prepare c>*", "fire p3 DecisionTimeout"):
         session.say(line)
@@ -104,7 +104,7 @@ def test_a_message_is_lost_on_the_row_of_its_loss_and_no_label_hides_a_sign() ->
         assert abs(y - label) > 11 or not end - 80 < x < end
 
 
-def test_beliefs_and_held_messages_are_drawn() -> None:
+def test_oracle_reports_and_held_messages_are_drawn() -> None:
     session = Session(load("consensus/omega_consensus"))
     for line in ("leader p1 p1", "ask p1 Propose value=A", "hold m1"):
         session.say(line)
@@ -136,7 +136,7 @@ def test_pictures_of_scenarios_are_valid_and_load_nothing(name: str) -> None:
     assert not re.search(r"https?://(?!www\.w3\.org/2000/svg)|<script|@import", drawn)
 
 
-def test_what_messages_say_can_do_nothing_to_the_picture() -> None:
+def test_message_contents_cannot_inject_markup() -> None:
     hostile = 'ask p1 Propose value="</text><script>alert(1)</script>"'
     drawn = as_svg(paxos(hostile, "deliver m1"), "<b>title")
     ElementTree.fromstring(drawn)

@@ -1,4 +1,4 @@
-"""Runs in the formats of other tools."""
+"""Tests of exports to other tools' formats."""
 
 from __future__ import annotations
 
@@ -36,13 +36,13 @@ def test_mermaid_has_an_arrow_for_each_message_and_notes_for_all_else() -> None:
     ]
 
 
-def test_diagrams_of_other_tools_tell_what_never_got_sent() -> None:
+def test_exported_diagrams_mention_messages_that_a_crash_prevented() -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "crash p1 after=2")
     cut_short = "crash p1 after=2 · step 1 was cut short: 2 of its messages were never sent\n"
     assert cut_short in as_mermaid(session, "") and cut_short in as_shiviz(session)
 
 
-def test_what_mermaid_would_take_for_the_end_of_a_line_or_a_comment_is_escaped() -> None:
+def test_mermaid_line_ends_and_comments_are_escaped() -> None:
     drawn = as_mermaid(played("consensus/paxos", 'ask p1 Propose value="a;#b %%{c}"'), "")
     assert 'value="a#59;#35;b #37;#37;{c}"' in drawn
 
@@ -51,7 +51,7 @@ def test_what_mermaid_would_take_for_the_end_of_a_line_or_a_comment_is_escaped()
     ("protocol", "lines"),
     [("consensus/paxos", ("ask p1 Propose value=A", "finish")), ("synchronous/flood_set", ROUNDS)],
 )
-def test_in_the_log_for_shiviz_each_clock_counts_on_and_knows_only_what_came_before(
+def test_shiviz_clocks_increase_and_reflect_only_the_past(
     protocol: str, lines: tuple[str, ...]
 ) -> None:
     counts: dict[str, int] = {}
@@ -65,7 +65,7 @@ def test_in_the_log_for_shiviz_each_clock_counts_on_and_knows_only_what_came_bef
     assert len(counts) > 2 and sum(counts.values()) == len(log.splitlines()) / 2
 
 
-def test_a_trace_has_all_states_with_values_of_their_own_kinds() -> None:
+def test_an_itf_trace_has_all_states_with_typed_values() -> None:
     session = played("consensus/paxos", *BEGUN)
     trace: Any = json.loads(as_itf(session, "begun"))
     last = trace["states"][-1]
@@ -76,7 +76,7 @@ def test_a_trace_has_all_states_with_values_of_their_own_kinds() -> None:
     assert [message["id"] for message in last["in_flight"]] == ["m3", "m4"]
 
 
-def test_a_trace_goes_through_the_run_once(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_trace_export_replays_the_run_once(monkeypatch: pytest.MonkeyPatch) -> None:
     session = played("consensus/paxos", "ask p1 Propose value=A", "seed 7 random 300")
     forward, replayed = History._forward, []
 
@@ -89,7 +89,7 @@ def test_a_trace_goes_through_the_run_once(monkeypatch: pytest.MonkeyPatch) -> N
     assert sum(replayed) <= 2 * session.state.step
 
 
-def test_the_same_trace_is_a_module_of_tla() -> None:
+def test_a_trace_can_be_exported_as_a_tla_module() -> None:
     module = as_tla(played("consensus/paxos", *BEGUN, "deliver m4"), "begun")
     rows = module.splitlines()
     assert rows[0] == "---- MODULE begun ----" and rows[-1] == "=" * len(rows[0])
@@ -97,12 +97,12 @@ def test_the_same_trace_is_a_module_of_tla() -> None:
     assert 'down |-> {"a3"}' in rows[-3] and rows[-3].count("action |->") == 1
 
 
-def test_strings_of_tla_have_no_letters_and_escapes_that_it_does_not_know() -> None:
+def test_tla_strings_use_only_supported_characters_and_escapes() -> None:
     module = as_tla(played("consensus/paxos", r'ask p1 Propose value="é\n\b"'), "odd")
     assert module.isascii() and r'value |-> "\\u00e9\n\\b"' in module
 
 
-def test_a_recording_tells_draws_and_asks_step_by_step() -> None:
+def test_a_recording_shows_narration_diagram_and_questions_in_order() -> None:
     lesson = playback(
         'title = "Short"\nprotocol = "consensus/paxos"\n[[step]]\nsay = "p1 **asks**."\n'
         'do = ["ask p1 Propose value=A", "deliver Prepare p1>*"]\n'
@@ -121,7 +121,7 @@ def test_a_recording_tells_draws_and_asks_step_by_step() -> None:
     ]
 
 
-def test_reads_and_writes_are_judged_alike_as_a_recorded_history(tmp_path: Path) -> None:
+def test_an_exported_history_gets_the_same_verdict_as_its_run(tmp_path: Path) -> None:
     path = tmp_path / "history.edn"
     script = ("ask w1 Write value=A", "finish", "ask w1 Write value=B", "ask w1 Write value=C",
               "finish", "ask r1 Read", "finish")  # fmt: skip
@@ -131,6 +131,6 @@ def test_reads_and_writes_are_judged_alike_as_a_recorded_history(tmp_path: Path)
     assert linearizable(recording.operations, recording.obj, 10).holds
 
 
-def test_where_nobody_reads_or_writes_there_is_no_history() -> None:
+def test_a_run_without_reads_and_writes_has_no_history() -> None:
     with pytest.raises(BadInput, match="no reads and writes"):
         as_jepsen(played("consensus/paxos", *BEGUN))

@@ -15,9 +15,9 @@ from playground.histories.objects import Sequential
 
 
 def history(*lines: str) -> tuple[Operation, ...]:
-    """One line for each process, time goes to the right: `0: [write 1--]   [read =2]  [write 3`.
+    """Parse one line per process, with time running right: `0: [write 1--] [read =2] [write 3`.
 
-    An operation without its closing bracket has no answer; what follows `=` is the answer.
+    An operation without its closing bracket has no response; `=` precedes the result.
     """
     operations = []
     for line in lines:
@@ -50,14 +50,14 @@ def _value(word: str) -> Hashable:
     return {"nil": None, "true": True, "false": False}.get(word, word)
 
 
-# ---- drawn at random, with answers that may well be wrong
+# ---- random histories, whose results may be wrong
 
 Calls = Sequence[tuple[Invocation, Sequence[Any]]]
-"""Calls, each with answers that it may be said to have got."""
+"""Calls, each with the results that it may be given."""
 
 
 def small(calls: Calls, most: int = 6) -> st.SearchStrategy[History]:
-    """Up to `most` operations of up to 3 processes; each call with one of its possible answers."""
+    """Generate up to `most` operations of up to 3 processes, each with one of its results."""
     asked = st.sampled_from(calls).flatmap(
         lambda c: st.tuples(st.just(c[0]), st.sampled_from([*c[1], UNKNOWN]))
     )
@@ -67,7 +67,7 @@ def small(calls: Calls, most: int = 6) -> st.SearchStrategy[History]:
 
 
 def _laid_out(drawn: list[tuple[int, tuple[Invocation, Any], str, int, int]]) -> History:
-    """Each process does one thing after the other, with waits of the drawn lengths."""
+    """Schedule each process's operations in sequence, with pauses of the drawn lengths."""
     clock = {0: 0, 1: 0, 2: 0}
     operations = []
     for process, (call, result), outcome, wait, length in drawn:
@@ -130,13 +130,13 @@ TXN: Calls = [
 ]
 
 
-# ---- the slow way: every order of all that happened, and of some of what may have
+# ---- brute force: every order of the completed operations and any subset of the pending ones
 
 
 def brute(
     ops: History, obj: Sequential[Any], precedes: Callable[[Operation, Operation], bool]
 ) -> bool:
-    """Does some order explain all answers, in which nothing stands behind what it precedes?"""
+    """Return whether some order that respects the precedence relation explains all results."""
 
     def goes_on(rest: list[Operation], state: Any) -> bool:
         if all(op.outcome == "info" for op in rest):
@@ -166,8 +166,9 @@ def brute_linearizable(ops: History, obj: Sequential[Any]) -> bool:
 
 
 def brute_causal(ops: History) -> bool:
-    """Did the reads see writes in such a way that for each of them some order of the writes that it
-    knows, which keeps who knows whom, ends with the value that it read?"""
+    """Return whether some reads-from relation gives each read a causal order of its preceding
+    writes that ends with the value it returned.
+    """
     known = [op for op in ops if op.outcome != "fail" and not _says_nothing(op)]
     numbers = range(len(known))
     lines = {
@@ -188,7 +189,7 @@ def _says_nothing(op: Operation) -> bool:
 
 
 def _may_have_seen(ops: Sequence[Operation], read: int, write: int) -> bool:
-    """-1 is what was there at first."""
+    """Return whether a read may have read from a write; -1 stands for the initial value."""
     if write < 0:
         return ops[read].result is None
     asked = (ops[write].f, ops[write].key, ops[write].value)
@@ -212,7 +213,7 @@ def _explained(ops: Sequence[Operation], reads: Iterable[int], knows: set[tuple[
     return not any(a == b for a, b in knows) and all(map(explained, reads))
 
 
-# ---- recorded from a service that is simulated
+# ---- histories of a simulated service
 
 
 def simulated(
@@ -225,10 +226,10 @@ def simulated(
     lost: float = 0.0,
     hurry: float = 0.5,
 ) -> tuple[Operation, ...]:
-    """A correct history: each operation takes effect at one random moment while it is open.
+    """Return a linearizable history: each operation takes effect at a random time while pending.
 
-    lost   how often an answer is lost, with the process that waits for it; another takes its place
-    hurry  how eager open operations are to take effect and to answer, against new calls
+    lost   the probability that a response is lost; a new process then replaces the waiting one
+    hurry  the weight of completing pending operations relative to starting new ones
     """
     draw = Random(seed)
     recorder = Recorder()
@@ -285,7 +286,7 @@ def cas_calls(draw: Random) -> Invocation:
 
 
 def kv_calls(keys: int) -> Callable[[Random], Invocation]:
-    """Half of them gets, as in the histories that come with Porcupine; each value is new."""
+    """Draw calls with distinct values, half of them gets, as in Porcupine's histories."""
     numbers = count()
 
     def ask(draw: Random) -> Invocation:
@@ -298,7 +299,7 @@ def kv_calls(keys: int) -> Callable[[Random], Invocation]:
 
 
 def register_calls() -> Callable[[Random], Invocation]:
-    """Values that are all different."""
+    """Draw register calls with distinct values."""
     values = count(1)
 
     def ask(draw: Random) -> Invocation:
@@ -309,7 +310,7 @@ def register_calls() -> Callable[[Random], Invocation]:
 
 
 def texts(*pieces: str) -> Callable[[Random], Invocation]:
-    """Pieces of text that come several times."""
+    """Draw key-value calls whose string pieces repeat."""
 
     def ask(draw: Random) -> Invocation:
         f = draw.choice(["get", "get", "put", "append", "append"])
@@ -319,7 +320,7 @@ def texts(*pieces: str) -> Callable[[Random], Invocation]:
 
 
 def broken(ops: History, seed: int, read: str = "read") -> tuple[Operation, ...]:
-    """The same with one answer of a read changed to that of another one."""
+    """Return the history with one read's result replaced by that of another read."""
     draw = Random(seed)
     reads = [i for i, op in enumerate(ops) if op.f == read and op.outcome == "ok"]
     one = draw.choice(reads[len(reads) // 2 :])
@@ -332,7 +333,7 @@ def changed(ops: History, number: int, result: Any) -> tuple[Operation, ...]:
 
 
 def doubtful(ops: History, seed: int) -> tuple[Operation, ...]:
-    """The same with one answer of a read changed to something that may well be possible, too."""
+    """Return the history with one read's result replaced by a plausible value."""
     draw = Random(seed)
     reads = [i for i, op in enumerate(ops) if op.f in ("read", "get") and op.outcome == "ok"]
     if not reads:

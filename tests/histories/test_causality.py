@@ -26,7 +26,7 @@ GUARANTEES = [read_your_writes, monotonic_reads, monotonic_writes, writes_follow
 
 
 def keyed(**lines: tuple[str, ...]) -> History:
-    """Histories of several keys at the same time."""
+    """Interleave the histories of several keys."""
     ops = [replace(op, key=key) for key, part in lines.items() for op in history(*part)]
     return tuple(sorted(ops, key=lambda op: op.invoked))
 
@@ -67,18 +67,18 @@ def test_concurrent_writes_may_be_seen_in_any_order() -> None:
     assert not sequential(ops, Register())
 
 
-def test_a_stale_read_is_causal_until_one_knows_better() -> None:
+def test_a_stale_read_is_causal_unless_a_newer_write_is_in_its_past() -> None:
     """cs_not_linearizable: written at one replica, read late at another."""
     assert causal(history("1: [write 1]", "2:              [read =nil]"))
     assert not causal(history("1: [write 1] [read =nil]"))
 
 
-def test_what_nobody_wrote_is_not_causal() -> None:
+def test_a_value_that_was_never_written_is_not_causal() -> None:
     result = causal(history("1: [read =7]"))
     assert result.clash == "1 read 7, which was never written"
 
 
-def test_to_read_what_is_written_later_because_of_it_is_not_causal() -> None:
+def test_a_causal_cycle_is_not_causal() -> None:
     result = causal(history("1: [read =1] [write 2]", "2: [read =2] [write 1]"))
     assert result.clash == "1 read 1, which causally depends on itself"
 
@@ -98,7 +98,7 @@ def test_a_write_of_unknown_outcome_can_be_read_but_need_not() -> None:
         assert causal(history("1: [write 1", f"2:               [read ={seen}]"))
 
 
-def test_who_does_not_know_whether_its_write_took_effect_need_not_see_it() -> None:
+def test_a_process_need_not_see_its_own_write_of_unknown_outcome() -> None:
     ops = [
         Operation(0, "write", 1, UNKNOWN, "info", 0),
         Operation(0, "read", None, None, "ok", 1, 2),
@@ -107,21 +107,21 @@ def test_who_does_not_know_whether_its_write_took_effect_need_not_see_it() -> No
     assert read_your_writes(ops)
 
 
-# ---- session guarantees: each is broken alone
+# ---- session guarantees, each violated alone
 
 
-def test_who_does_not_read_its_own_write() -> None:
+def test_missing_an_own_write_violates_read_your_writes() -> None:
     ops = history("1: [write 1] [write 2] [read =1]")
     result = read_your_writes(ops)
     assert result.clash == "1 read 1, which is stale because 1 wrote 2"
     broken_only_by(read_your_writes, ops)
 
 
-def test_who_reads_something_newer_than_its_own_write_does_read_its_write() -> None:
+def test_reading_a_newer_value_satisfies_read_your_writes() -> None:
     assert read_your_writes(history("1: [write 1]           [read =2]", "2:          [write 2]"))
 
 
-def test_who_reads_first_the_new_and_then_the_old() -> None:
+def test_reading_new_then_old_violates_monotonic_reads() -> None:
     broken_only_by(
         monotonic_reads,
         history("1: [write 1] [write 2]", "2:                      [read =2] [read =1]"),
@@ -132,7 +132,7 @@ def test_who_reads_first_the_new_and_then_the_old() -> None:
     )
 
 
-def test_who_sees_the_second_write_and_then_misses_the_first() -> None:
+def test_missing_the_first_of_two_writes_violates_monotonic_writes() -> None:
     ops = keyed(
         x=("1: [write 1]", "2:                                     [read =nil]"),
         y=("1:           [write 1]", "2:                       [read =1]"),
@@ -140,7 +140,7 @@ def test_who_sees_the_second_write_and_then_misses_the_first() -> None:
     broken_only_by(monotonic_writes, ops)
 
 
-def test_who_sees_the_answer_and_then_misses_the_question() -> None:
+def test_seeing_a_reply_without_its_cause_violates_writes_follow_reads() -> None:
     ops = keyed(
         x=("1: [write 1]", "2:           [read =1]", "3:                           [read =nil]"),
         y=(
@@ -171,11 +171,11 @@ def test_sequential_is_causal_and_causal_gives_all_session_guarantees(ops: Histo
 
 @given(small(TWO_KEYS))
 @settings(max_examples=400)
-def test_causal_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_the_causal_check_agrees_with_brute_force(ops: History) -> None:
     assert causal(ops).holds == brute_causal(ops)
 
 
-def test_values_that_come_again_and_again_are_judged_in_time() -> None:
+def test_repeated_values_are_checked_within_the_limit() -> None:
     fine = simulated(Register(), few_values, operations=40, processes=3, seed=5)
     assert causal(fine)
     last = max(op.responded or 0 for op in fine)
@@ -187,7 +187,7 @@ def few_values(draw: Random) -> Invocation:
     return Invocation("read") if draw.random() < 0.5 else Invocation("write", draw.randrange(3))
 
 
-def test_what_takes_too_many_ways_is_not_known() -> None:
+def test_too_many_attempts_give_an_unknown_verdict() -> None:
     ops = simulated(Register(), few_values, operations=40, processes=3, seed=5)
     result = causal(ops, most=3)
     assert result.holds is None
@@ -222,7 +222,7 @@ def test_before_all_writes_have_ended_convergence_is_not_known(lines: tuple[str,
     assert convergent(history(*lines)).holds is None
 
 
-def test_a_last_read_counts_and_no_earlier_one() -> None:
+def test_only_the_last_read_counts_for_convergence() -> None:
     ops = history(
         "1: [write 1] [read =1] [read =2]",
         "2: [write 2] [read =2] [read =2]",

@@ -1,4 +1,4 @@
-"""How operations are recorded, and told."""
+"""Tests of how operations are recorded and described."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from playground.histories.errors import BadHistory
 from playground.histories.history import UNKNOWN, Operation, Recorder, format_operation, until
 
 
-def test_a_recorder_puts_calls_and_answers_together() -> None:
+def test_a_recorder_pairs_invocations_with_responses() -> None:
     recorder = Recorder()
     recorder.invoke("p", "write", 1)
     recorder.invoke("q", "read")
@@ -20,7 +20,7 @@ def test_a_recorder_puts_calls_and_answers_together() -> None:
     )
 
 
-def test_what_is_open_at_the_end_may_still_take_effect() -> None:
+def test_an_operation_pending_at_the_end_may_still_take_effect() -> None:
     recorder = Recorder()
     recorder.invoke("p", "write", 1)
     [open_one] = recorder.history()
@@ -43,7 +43,7 @@ def test_a_process_waits_for_its_answer() -> None:
         recorder.invoke(3, "read")
 
 
-def test_an_answer_has_a_call() -> None:
+def test_a_response_needs_an_invocation() -> None:
     with pytest.raises(BadHistory, match="process 3 gets a response, but has no pending call"):
         Recorder().ok(3, 1)
 
@@ -57,7 +57,7 @@ def test_an_operation_has_an_answer_exactly_if_its_outcome_is_known() -> None:
         Operation(0, "read", invoked=3, responded=2)
 
 
-def test_a_history_until_then_knows_nothing_of_later_answers() -> None:
+def test_a_prefix_omits_later_responses() -> None:
     ops = [
         Operation(0, "write", 1, UNKNOWN, "ok", 0, 5),
         Operation(1, "read", None, 1, "ok", 1, 2),
@@ -91,5 +91,5 @@ def test_operations_that_touch_are_concurrent() -> None:
         (Operation(3, "dequeue", None, 4, "ok", 0, 1), "process 3 dequeued 4"),
     ],
 )
-def test_an_operation_is_told_in_words(operation: Operation, words: str) -> None:
+def test_an_operation_is_described_in_words(operation: Operation, words: str) -> None:
     assert format_operation(operation) == words

@@ -1,4 +1,4 @@
-"""Linearizability: against the slow way, on histories of the literature, and on long ones."""
+"""Tests of linearizability: against brute force, on textbook histories, and on long ones."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ from tests.histories.histories import (
     texts,
 )
 
-# ---- against the slow way
+# ---- against brute force
 
 
 def agrees_with_the_slow_way(ops: History, obj: Sequential[Any]) -> None:
@@ -64,7 +64,7 @@ def agrees_with_the_slow_way(ops: History, obj: Sequential[Any]) -> None:
 
 
 def is_witness(order: History, ops: History, obj: Sequential[Any]) -> None:
-    """It leaves out nothing that was answered (but what says nothing), and explains all."""
+    """Check that the order has every informative completed operation and explains all results."""
     assert explains(order, obj)
     assert not any(b.before(a) for i, a in enumerate(order) for b in order[i + 1 :])
     assert {op for op in ops if op.outcome == "ok" and op.result is not UNKNOWN} <= set(order)
@@ -78,44 +78,44 @@ def is_shortest(judged: LinearizabilityResult, ops: History, obj: Sequential[Any
 
 
 @given(small(REGISTER))
-def test_a_register_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_register_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, Register())
 
 
 @given(small(CAS))
 @settings(max_examples=200)
-def test_a_cas_register_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_cas_register_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, CasRegister(1))
 
 
 @given(small(KV))
 @settings(max_examples=200)
-def test_a_key_with_append_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_key_with_append_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, KeyValue())
 
 
 @given(small(KV))
-def test_a_key_that_holds_something_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_key_with_an_initial_value_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, KeyValue("a"))
 
 
 @given(small(QUEUE))
-def test_a_queue_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_queue_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, FifoQueue())
 
 
 @given(small(MUTEX))
-def test_a_mutex_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_mutex_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, Mutex())
 
 
 @given(small(COUNTER))
-def test_a_counter_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_a_counter_agrees_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, Counter())
 
 
 @given(small(TXN))
-def test_transactions_are_judged_as_the_slow_way_does(ops: History) -> None:
+def test_transactions_agree_with_brute_force(ops: History) -> None:
     agrees_with_the_slow_way(ops, MultiRegister())
 
 
@@ -131,10 +131,10 @@ SERVICES: dict[str, tuple[Callable[[Random], Invocation], Sequential[Any]]] = {
 
 @pytest.mark.parametrize("fair", [3, -3], ids=["exact", "loose"])
 @pytest.mark.parametrize("service", SERVICES)
-def test_what_a_service_did_is_judged_as_the_slow_way_does_and_so_is_a_change_of_it(
+def test_service_histories_and_their_mutations_agree_with_brute_force(
     service: str, fair: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Also if all that is of unknown outcome is first allowed to happen several times."""
+    """This also covers the over-approximation that reuses operations of unknown outcome."""
     monkeypatch.setattr(linear, "EFFORT_PER_RESPONSE", fair)
     ask, obj = SERVICES[service]
     for seed in range(60):
@@ -144,7 +144,7 @@ def test_what_a_service_did_is_judged_as_the_slow_way_does_and_so_is_a_change_of
         agrees_with_the_slow_way(doubtful(ops, seed), obj)
 
 
-# ---- of the literature
+# ---- textbook histories
 
 
 def test_a_read_that_overlaps_a_write_may_return_the_old_or_the_new_value() -> None:
@@ -202,8 +202,8 @@ def test_a_write_of_unknown_outcome_takes_effect_only_once() -> None:
     assert not linearizable(ops, Register(0))
 
 
-def test_it_matters_which_of_those_that_may_never_happen_has_happened() -> None:
-    """Either makes it 1 for the first read; for the second one only the write can."""
+def test_it_matters_which_operation_of_unknown_outcome_took_effect() -> None:
+    """Either operation explains the first read of 1; only the write explains the second."""
     for first, second in (("write 1", "cas 0 1"), ("cas 0 1", "write 1")):
         ops = history(
             f"0: [{first}",
@@ -213,7 +213,7 @@ def test_it_matters_which_of_those_that_may_never_happen_has_happened() -> None:
         assert linearizable(ops, CasRegister(0))
 
 
-def test_a_value_that_nobody_reads_may_be_what_a_failed_comparison_met() -> None:
+def test_an_unread_value_may_explain_a_failed_comparison() -> None:
     ops = history(
         "0: [write 7------------------------------------------------]",
         "1: [write 1]           [cas 1 2 =false]           [write 1]",
@@ -229,7 +229,7 @@ def test_a_write_that_failed_is_never_seen() -> None:
     assert not linearizable([failed, read], Register(0))
 
 
-def test_the_news_that_a_write_failed_can_be_the_clash() -> None:
+def test_a_failed_write_can_be_the_violation() -> None:
     failed = Operation(0, "write", 1, UNKNOWN, "fail", 0, 3)
     read = Operation(1, "read", None, 1, "ok", 1, 2)
     result = linearizable([failed, read], Register(0))
@@ -244,8 +244,8 @@ def test_a_failed_comparison_says_that_the_register_held_something_else() -> Non
     assert linearizable(overlapping, CasRegister(0))
 
 
-def test_the_answer_to_a_comparison_that_is_still_open_does_not_shorten_the_prefix() -> None:
-    """Until the comparison is said to have failed, it may be what the read saw."""
+def test_a_pending_comparisons_result_does_not_shorten_the_prefix() -> None:
+    """Until the comparison is known to have failed, it may explain the read."""
     ops = history(
         "0: [write 1] [cas 1 2 =false------------]",
         "1:                       [read =2]",
@@ -291,7 +291,7 @@ def test_a_transaction_that_sees_half_of_another_is_not_linearizable() -> None:
     assert format_operation(lost) == "process 0 tried to write 1 to x, and write 1 to y in one step"
 
 
-def test_each_key_is_an_object_of_its_own_and_the_first_clash_of_any_counts() -> None:
+def test_keys_are_independent_and_the_earliest_violation_counts() -> None:
     def at(key: str, wrong: int) -> list[Operation]:
         return [
             Operation(0, "put", "a", UNKNOWN, "ok", wrong - 3, wrong - 2, key),
@@ -308,7 +308,7 @@ def test_an_empty_history_is_linearizable() -> None:
     assert linearizable([], Register())
 
 
-# ---- long ones
+# ---- long histories
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -337,18 +337,18 @@ def test_one_changed_answer_among_2000_operations_is_found(processes: int) -> No
     assert linearizable(broken(ops, 1, "get"), KeyValue(), 10).holds is False
 
 
-def test_twenty_processes_on_one_key_are_judged_in_time() -> None:
+def test_twenty_processes_on_one_key_are_checked_in_time() -> None:
     ops = simulated(KeyValue(), kv_calls(1), operations=1000, processes=20, seed=1)
     assert linearizable(ops, KeyValue(), 10).holds
     assert linearizable(broken(ops, 1, "get"), KeyValue(), 10).holds is False
 
 
-def test_twenty_thousand_operations_are_no_matter_of_recursion() -> None:
+def test_twenty_thousand_operations_do_not_overflow_the_stack() -> None:
     ops = simulated(Register(), register_calls(), operations=20_000, processes=3, seed=1)
     assert linearizable(ops, Register(), 30).holds
 
 
-def test_if_there_is_no_time_to_look_for_a_shorter_beginning_that_is_told() -> None:
+def test_a_prefix_that_may_not_be_the_shortest_is_flagged() -> None:
     fine = simulated(CasRegister(0), cas_calls, operations=2_000, processes=5, seed=3)
     end = max(op.responded or 0 for op in fine)
     stray = Operation("stray", "read", None, 99, "ok", end + 1, end + 2)
@@ -357,7 +357,7 @@ def test_if_there_is_no_time_to_look_for_a_shorter_beginning_that_is_told() -> N
     assert late.holds is False and late.shortest is False and late.prefix[-1] is stray
 
 
-def test_what_is_not_known_in_time_is_not_known() -> None:
+def test_a_timeout_gives_an_unknown_verdict() -> None:
     """Forty transactions in any order, and an answer that none of all these orders explains."""
     ops: list[Operation] = [
         Operation(i, "txn", (("write", i % 5, i),), UNKNOWN, "ok", i, 100 + i) for i in range(40)

@@ -34,13 +34,13 @@ def test_a_stale_read_of_another_process_is_sequentially_consistent() -> None:
     assert not linearizable(ops, Register(0))
 
 
-def test_a_stale_read_of_ones_own_write_is_not() -> None:
+def test_a_stale_read_of_ones_own_write_is_not_sequentially_consistent() -> None:
     result = sequential(history("0: [write 1] [read =0]"), Register(0))
     assert not result
     assert result.clash.endswith("explains all results; the offending one: 0 read 0")
 
 
-def test_nothing_waits_for_what_may_never_happen() -> None:
+def test_no_operation_waits_for_one_of_unknown_outcome() -> None:
     ops = [
         Operation(0, "write", 1, UNKNOWN, "info", 0),
         Operation(0, "read", None, 0, "ok", 1, 2),
@@ -51,7 +51,7 @@ def test_nothing_waits_for_what_may_never_happen() -> None:
 
 
 def test_two_that_each_miss_the_write_of_the_other_have_no_common_order() -> None:
-    """Dekker's algorithm: what store buffers do."""
+    """Dekker's algorithm with store buffers."""
     ops = [
         *on("x", history("0: [write 1]")),
         *on("y", history("1: [write 1]")),
@@ -62,8 +62,8 @@ def test_two_that_each_miss_the_write_of_the_other_have_no_common_order() -> Non
     assert fifo(ops, Register(0))
 
 
-def test_sequential_consistency_can_not_be_judged_key_by_key() -> None:
-    """Herlihy and Wing, section 3.3: each queue alone is in order."""
+def test_sequential_consistency_is_not_local() -> None:
+    """Herlihy and Wing, section 3.3: each queue alone is sequentially consistent."""
     ops = [
         *on("p", history("a: [enqueue x]")),
         *on("q", history("b:             [enqueue y]")),
@@ -80,7 +80,7 @@ def test_sequential_consistency_can_not_be_judged_key_by_key() -> None:
         assert sequential([op for op in ops if op.key == key], FifoQueue())
 
 
-def test_two_readers_may_see_two_writers_in_different_orders_only_if_fifo_is_all() -> None:
+def test_only_fifo_lets_readers_see_two_writers_in_different_orders() -> None:
     ops = history(
         "0: [write 1]",
         "1: [write 2]",
@@ -106,7 +106,7 @@ def test_a_split_brain_is_not_one_copy() -> None:
     assert result.operations
 
 
-def test_one_copy_asks_for_no_order_in_time() -> None:
+def test_one_copy_serializability_ignores_real_time() -> None:
     ops = history("0: [write 1] [read =0]")
     assert one_copy_serializable(ops, Register(0))
 
@@ -121,7 +121,7 @@ def test_write_skew_has_no_order() -> None:
     assert not one_copy_serializable(ops, MultiRegister(default=0))
 
 
-# ---- against the slow way
+# ---- against brute force
 
 
 def in_line(a: Operation, b: Operation) -> bool:
@@ -133,23 +133,23 @@ def brute_sequential(ops: History, obj: Sequential[Any]) -> bool:
 
 
 @given(small(REGISTER))
-def test_sequential_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_sequential_agrees_with_brute_force(ops: History) -> None:
     assert sequential(ops, Register()).holds == brute_sequential(ops, Register())
 
 
 @given(small(CAS))
-def test_sequential_cas_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_sequential_cas_agrees_with_brute_force(ops: History) -> None:
     assert sequential(ops, CasRegister(1)).holds == brute_sequential(ops, CasRegister(1))
 
 
 @given(small(QUEUE))
-def test_one_copy_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_one_copy_agrees_with_brute_force(ops: History) -> None:
     expected = brute(ops, FifoQueue(), lambda a, b: False)
     assert one_copy_serializable(ops, FifoQueue()).holds == expected
 
 
 @given(small(REGISTER))
-def test_fifo_is_judged_as_the_slow_way_does(ops: History) -> None:
+def test_fifo_agrees_with_brute_force(ops: History) -> None:
     def as_seen_by(process: object) -> list[Operation]:
         return [
             op if op.process == process else replace(op, result=UNKNOWN)
@@ -170,7 +170,7 @@ def test_linearizable_is_sequential_and_sequential_is_serializable(ops: History)
 
 
 @given(st.lists(st.sampled_from(["put", "append", "get"]), max_size=12), st.integers(1, 3))
-def test_an_order_that_was_found_explains_all(calls: list[str], keys: int) -> None:
+def test_a_found_order_explains_all_results(calls: list[str], keys: int) -> None:
     numbers = count()
     ops = [
         Operation(
@@ -183,7 +183,7 @@ def test_an_order_that_was_found_explains_all(calls: list[str], keys: int) -> No
     assert explains(order, Keyed(each=KeyValue()))
 
 
-def test_what_takes_too_long_is_not_known() -> None:
+def test_an_exhausted_budget_gives_an_unknown_verdict() -> None:
     ops = [Operation(i, "enqueue", i, UNKNOWN, "ok", 0, 1) for i in range(30)]
     ops.append(Operation(99, "dequeue", None, 77, "ok", 2, 3))
     result = sequential(ops, FifoQueue(), 0.1)
@@ -193,7 +193,7 @@ def test_what_takes_too_long_is_not_known() -> None:
     assert fifo(ops, FifoQueue(), most=100).holds is None
 
 
-def test_what_is_refuted_stays_so_if_there_is_no_time_to_say_which_answer_is_to_blame() -> None:
+def test_a_refutation_stands_without_time_to_find_the_culprit() -> None:
     ops = history("1: [write 1] [read =nil] [write 3]", "2:   [write 2] [write 3]")
     assert [op.result for op in sequential(ops, Register()).operations] == [None]
     result = sequential(ops, Register(), most=8)

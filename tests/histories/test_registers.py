@@ -40,7 +40,7 @@ def test_one_reader_alone_can_see_new_and_then_old_too() -> None:
     assert not atomic(ops, 1)
 
 
-def test_after_half_a_write_a_regular_register_may_flip_for_ever_and_an_atomic_one_not() -> None:
+def test_after_a_partial_write_only_a_regular_register_may_keep_flipping() -> None:
     flips = history("w: [write 2", "r:           [read =2] [read =1] [read =2] [read =1]")
     assert regular(flips, 1)
     assert not atomic(flips, 1)
@@ -56,13 +56,13 @@ def test_the_old_value_after_a_write_has_ended_is_not_even_safe() -> None:
     assert not regular(ops, 1)
 
 
-def test_a_read_that_overlaps_a_write_may_return_anything_if_safe_is_all_that_is_promised() -> None:
+def test_a_safe_register_may_return_anything_during_a_write() -> None:
     ops = history("w: [write 2--------]", "r:    [read =7]")
     assert safe(ops, 1)
     assert not regular(ops, 1)
 
 
-def test_with_two_writers_that_count_for_themselves_a_register_is_not_even_safe() -> None:
+def test_two_writers_with_independent_timestamps_are_not_even_safe() -> None:
     """quiz1_two_writers: the second writer's first timestamp is lower than all of the first's."""
     ops = history(
         "w1: [write 1] [write 2] [write 3] [write 4] [write 5]",
@@ -87,7 +87,7 @@ def test_the_first_value_is_gone_after_the_first_write() -> None:
     assert not regular(history("r: [read =1]", "w:            [write 1]"), 0)
 
 
-def test_a_write_that_failed_counts_for_nothing() -> None:
+def test_a_failed_write_has_no_effect() -> None:
     write = Operation("w", "write", 1, UNKNOWN, "fail", 0, 1)
     for seen, holds in ((0, True), (1, False)):
         read = Operation("r", "read", None, seen, "ok", 2, 3)
@@ -113,7 +113,7 @@ def test_a_register_knows_reads_and_writes_only() -> None:
 
 
 def one_order_per_read(ops: History, initial: Hashable) -> bool:
-    """Regular: for each read alone, all writes and it have an order."""
+    """Check regularity by definition: each read is linearizable together with all writes."""
     reads = [op for op in ops if op.f == "read" and op.outcome == "ok"]
     others = [op for op in ops if op.f != "read"]
     return all(brute_linearizable([*others, read], Register(initial)) for read in reads)
@@ -134,7 +134,7 @@ def test_atomic_is_regular_and_regular_is_safe(ops: History) -> None:
 
 
 @given(small(REGISTER))
-def test_safe_asks_only_reads_that_overlap_no_write(ops: History) -> None:
+def test_safety_constrains_only_reads_that_overlap_no_write(ops: History) -> None:
     writes = [op for op in ops if op.f == "write" and op.outcome != "fail"]
     alone = [
         op

@@ -1,4 +1,4 @@
-"""Facts about variables: what they hold first, and what a crash leaves of them."""
+"""Tests of variables: their initial values, and what survives a crash."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Pay(Input):
 
 
 class Account(Role):
-    """It owes its peers nothing at first, and has what it was opened with."""
+    """Starts with its opening balance and no debts to its peers."""
 
     peers: tuple[Pid, ...]
     balance: int = from_setup(stable)
@@ -59,13 +59,13 @@ def values(world: World) -> dict[str, object]:
     return {name: value for name, value, _ in variables(world.nodes["a"])}
 
 
-def test_variables_begin_with_what_setup_gave_or_with_what_is_computed() -> None:
+def test_variables_start_with_given_or_computed_values() -> None:
     assert values(opened()) == {
         "balance": 10, "limit": 5, "owed": Map({"b": 0}), "first": 10, "paid": 0,
     }  # fmt: skip
 
 
-def test_a_crash_brings_the_first_values_back_and_leaves_the_disk() -> None:
+def test_a_crash_restores_initial_values_and_keeps_the_disk() -> None:
     world = step(step(opened(), Ask("a", Pay(3))), Crash("a"))
     assert values(world) == {
         "balance": 7,
@@ -77,18 +77,18 @@ def test_a_crash_brings_the_first_values_back_and_leaves_the_disk() -> None:
     assert step(world, Recover("a", amnesia=True)).nodes["a"] == opened().nodes["a"]
 
 
-def test_a_node_that_is_turned_keeps_its_fields_and_gets_those_that_it_lacks() -> None:
+def test_a_converted_node_keeps_its_fields_and_gets_the_missing_ones() -> None:
     world = step(step(opened(), Ask("a", Pay(3))), Corrupt("a", Hoarder))
     assert values(world)["balance"] == values(world)["hoard"] == 7
 
 
-def test_a_pickled_node_still_knows_its_first_values() -> None:
+def test_a_pickled_node_keeps_its_initial_values() -> None:
     world = step(opened(), Ask("a", Pay(3)))
     again = pickle.loads(pickle.dumps(world))
     assert again == world and step(again, Crash("a")) == step(world, Crash("a"))
 
 
-def test_a_first_value_that_can_change_unseen_is_refused() -> None:
+def test_a_mutable_initial_value_is_refused() -> None:
     class Listing(Role):
         peers: list[Pid] = initially(lambda self: [self.pid])
 
@@ -96,7 +96,7 @@ def test_a_first_value_that_can_change_unseen_is_refused() -> None:
         Listing("a")
 
 
-def test_a_first_value_that_fails_after_a_crash_is_a_mistake_of_the_protocol() -> None:
+def test_an_initial_value_that_fails_after_a_crash_is_an_error_of_the_protocol() -> None:
     class Dividing(Role):
         parts: int = stable(2)
         share: int = initially(lambda self: 10 // self.parts)
@@ -111,13 +111,13 @@ def test_a_first_value_that_fails_after_a_crash_is_a_mistake_of_the_protocol() -
 
 
 @pytest.mark.parametrize("declare", [initially, from_setup])
-def test_a_declaration_says_what_it_takes(declare: object) -> None:
+def test_an_invalid_declaration_explains_its_arguments(declare: object) -> None:
     with pytest.raises(TypeError, match=f"^{declare.__name__}\\(\\) takes "):  # type: ignore[attr-defined]
         declare(0)  # type: ignore[operator]
 
 
-def test_a_constant_that_a_handler_assigns_is_a_variable_and_told() -> None:
-    """A crash brings back what setup() gave it."""
+def test_an_assigned_constant_becomes_a_variable_with_a_warning() -> None:
+    """A crash restores the value that setup() passed."""
     with pytest.warns(UserWarning, match=r"Node.leader is assigned, so it is not a constant"):
 
         class Node(Role):

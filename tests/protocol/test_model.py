@@ -59,7 +59,7 @@ def test_only_layers_with_clocks_bound_delays_and_drift() -> None:
     assert timed.over(strict).drift == Fraction(1, 10)
 
 
-def test_what_a_set_up_gives_up_is_for_the_upper_layer_to_say() -> None:
+def test_the_upper_layer_decides_which_properties_are_given_up() -> None:
     upper, lower = Model(gives_up=("agreement",)), Model(gives_up=("validity",), partitions="drop")
     assert upper.over(lower).gives_up == ("agreement",)
     assert upper.over(lower).partitions == "hold"

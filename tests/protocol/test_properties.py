@@ -1,4 +1,4 @@
-"""Facts about verdicts that say which facts clash."""
+"""Tests of verdicts that explain a violation."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ def test_a_clash_does_not_depend_on_the_order_of_the_facts() -> None:
     assert told == {"slot 1: p1 stores A, p3 stores -"}
 
 
-def test_nodes_may_say_different_things_of_different_slots() -> None:
+def test_values_may_differ_between_slots() -> None:
     assert at_most_one_per("slot", "stores", [(1, "p1", "A"), (2, "p2", "B"), (2, "p1", "B")])

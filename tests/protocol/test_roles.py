@@ -1,4 +1,4 @@
-"""Facts about roles: what an author is told at once, before anything runs."""
+"""Tests of the errors that an author gets when a role is defined."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Counter(Role):
     seen: int = 0
 
 
-def test_a_handler_must_not_take_the_place_of_what_every_role_has() -> None:
+def test_a_handler_must_not_shadow_a_role_method() -> None:
     with pytest.raises(
         TypeError, match=r"Walker\.start needs another name: every Role has a start"
     ):
@@ -45,14 +45,14 @@ def test_a_handler_must_not_take_the_place_of_what_every_role_has() -> None:
                 """It would run at the start of the system as well."""
 
 
-def test_a_field_must_not_take_the_place_of_what_every_role_has() -> None:
+def test_a_field_must_not_shadow_a_role_method() -> None:
     with pytest.raises(TypeError, match=r"Walker\.output needs another name"):
 
         class Walker(Role):
             output: int = 0  # type: ignore[assignment]
 
 
-def test_what_every_role_has_may_be_overridden() -> None:
+def test_role_methods_may_be_overridden() -> None:
     class Walker(Role):
         awake: bool = False
 
@@ -94,7 +94,7 @@ def test_a_pickled_node_has_no_hash_of_another_process() -> None:
         again.seen = 4
 
 
-def test_what_is_sent_is_a_message_and_not_its_class() -> None:
+def test_sending_a_class_instead_of_a_message_is_refused() -> None:
     counter, _ = awake(Counter("c"))
     slips: tuple[Any, ...] = (Hello, Go())  # which mypy would refuse
     for slip in slips:

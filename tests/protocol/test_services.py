@@ -1,4 +1,4 @@
-"""Facts about services: what their objects do, and what clients may have seen of them."""
+"""Tests of services: their sequential objects, and the histories that clients may observe."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from playground.protocol.services import OBJECTS, Call, Kind, Returned
         ("lock", [("acquire", "c1", True), ("acquire", "c2", False), ("release", "c1", True)]),
     ],
 )
-def test_an_object_carries_out_one_operation_after_the_other(
+def test_an_object_applies_operations_in_sequence(
     kind: Kind, calls: list[tuple[str, Any, Any]]
 ) -> None:
     state = OBJECTS[kind].initial
@@ -34,14 +34,14 @@ def test_an_object_carries_out_one_operation_after_the_other(
         assert result == expected
 
 
-def test_what_an_object_does_not_understand_changes_nothing() -> None:
+def test_an_unknown_operation_changes_nothing() -> None:
     assert services.applied("counter", 5, "push", 1) == (5, None)
     assert not services.understood("counter", "push", 1)
     assert services.understood("counter", "add", 1)
 
 
 @pytest.mark.parametrize("kind", OBJECTS)
-def test_what_only_reads_leaves_every_state_as_it_is(kind: Kind) -> None:
+def test_read_only_operations_leave_every_state_unchanged(kind: Kind) -> None:
     read = "get" if kind == "store" else "read"
     if services.understood(kind, read, None):
         assert services.reads(kind, read, None)
@@ -53,7 +53,7 @@ def judged(*told: tuple[Pid, Event]) -> bool | None:
     return linearizable(services.history_of(told, "counter"), OBJECTS["counter"]).holds
 
 
-def test_what_was_given_up_may_have_taken_effect_or_not() -> None:
+def test_an_abandoned_operation_may_or_may_not_take_effect() -> None:
     given_up = [("c1", Call("add", 1)), ("c1", Call("read", None))]
     assert judged(*given_up, ("c1", Returned(0)))
     assert judged(*given_up, ("c1", Returned(1)))

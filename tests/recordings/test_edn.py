@@ -1,4 +1,4 @@
-"""The reader of EDN: what it reads, and what it says about the rest."""
+"""Tests of the EDN parser and its errors."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_each_form_is_read(string: str, value: Hashable) -> None:
     assert values(string) == [value]
 
 
-def test_true_is_not_one_and_a_keyword_is_no_text() -> None:
+def test_true_is_not_one_and_a_keyword_is_not_a_string() -> None:
     for one, other in (("true", "1"), (":a", '"a"'), ("a", '"a"'), (":a", "a")):
         assert values(one) != values(other)
 
@@ -88,14 +88,14 @@ def test_true_is_not_one_and_a_keyword_is_no_text() -> None:
         ("[" * 3000, f"1:{MAX_DEPTH + 1}", "forms are nested more than 200 deep"),
     ],
 )
-def test_each_error_tells_where_it_is(string: str, place: str, words: str) -> None:
+def test_each_error_has_a_position(string: str, place: str, words: str) -> None:
     with pytest.raises(BadInput) as caught:
         values(string)
     assert str(caught.value).startswith(f"h.edn:{place}: ")
     assert words in str(caught.value)
 
 
-# ---- whatever is written can be read
+# ---- round trips
 
 
 def written(value: Hashable) -> str:
@@ -139,7 +139,7 @@ VALUES: st.SearchStrategy[Hashable] = st.recursive(
 
 
 @given(st.lists(VALUES, max_size=4))
-def test_what_is_written_is_read_as_it_was(given: list[Hashable]) -> None:
+def test_written_values_are_read_back_unchanged(given: list[Hashable]) -> None:
     assert values("\n, ".join(map(written, given))) == given
 
 

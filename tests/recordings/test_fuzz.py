@@ -1,4 +1,4 @@
-"""Any bytes as a history give a verdict, or one sentence."""
+"""Any input file gives a verdict or a one-sentence error."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.histories.histories import cas_calls, simulated
 
 
 def judged(content: bytes) -> bool | str | None:
-    """The verdict, or a sentence that names the file."""
+    """Return the verdict, or the error message, which must name the file."""
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder) / "history"
         file.write_bytes(content)
@@ -46,7 +46,7 @@ def as_edn(ops: History) -> list[str]:
 
 
 def as_log(ops: History) -> list[str]:
-    """A comparison that failed is an answer there, and none in EDN."""
+    """Format a history as a log, in which, unlike in EDN, a failed comparison is a result."""
     return [f"INFO  jepsen.util - {p}\t:{t}\t:{f}\t{v}" for p, t, f, v in entries(ops)]
 
 
@@ -82,7 +82,7 @@ def service(seed: int, operations: int = 60) -> tuple[Operation, ...]:
 
 @given(st.integers(0, 10**6))
 @settings(max_examples=20)
-def test_what_a_correct_service_does_is_linearizable_in_each_notation(seed: int) -> None:
+def test_a_correct_service_is_linearizable_in_each_notation(seed: int) -> None:
     for write in as_edn, as_log:
         assert judged("\n".join(write(service(seed))).encode()) is True
 

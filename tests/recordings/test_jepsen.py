@@ -1,4 +1,4 @@
-"""Histories of Jepsen, Knossos and Porcupine: what they mean."""
+"""Tests of how Jepsen, Knossos and Porcupine histories are interpreted."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def verdict(recording: Recording) -> bool | None:
     return linearizable(recording.operations, recording.obj).holds
 
 
-# ---- the four notations say the same
+# ---- the four notations are equivalent
 
 MAPS = """\
 ; somebody's history
@@ -92,7 +92,7 @@ JSON_LINES = "\n".join(
     ids=["lines", "vector", "list", "records", "json-lines", "json", "log", "blanks", "new-log",
          "history.txt", "log-with-test", "byte-order-mark"],
 )  # fmt: skip
-def test_each_notation_is_told_from_the_text_and_means_the_same(
+def test_each_notation_is_detected_and_gives_the_same_history(
     read: Reader, text: str, notation: str, first_line: int
 ) -> None:
     recording = read(text)
@@ -150,7 +150,7 @@ def test_to_jepsen_a_failed_cas_never_happened_and_says_nothing(read: Reader, te
         (":info :write :timed-out", "info"),
     ],
 )
-def test_what_failed_never_happened_whatever_the_error_says(
+def test_a_failed_operation_never_happened_whatever_its_error(
     read: Reader, answer: str, outcome: str
 ) -> None:
     f = answer.split()[1]
@@ -167,7 +167,7 @@ def test_a_call_without_an_answer_may_still_happen(read: Reader) -> None:
     assert verdict(read(text)) is True
 
 
-def test_a_process_that_does_not_know_goes_on_under_its_name_or_another(read: Reader) -> None:
+def test_after_an_unknown_outcome_a_process_continues_under_any_name(read: Reader) -> None:
     text = "0 :invoke :write 1\n0 :info :write :timed-out\n0 :invoke :write 2\n0 :ok :write 2"
     assert [op.outcome for op in read(text).operations] == ["info", "ok"]
 
@@ -205,12 +205,12 @@ def test_values_of_any_kind_are_compared_as_such(read: Reader) -> None:
         assert verdict(read(text)) is same
 
 
-def test_a_value_that_only_the_answer_tells_is_that_of_the_call(read: Reader) -> None:
+def test_an_argument_may_appear_only_in_the_response(read: Reader) -> None:
     text = "{:process 0 :type :invoke :f :write}{:process 0 :type :ok :f :write :value 3}"
     assert only(read(text)).value == 3
 
 
-def test_the_first_state_can_be_given(read: Reader) -> None:
+def test_the_initial_state_can_be_given(read: Reader) -> None:
     text = "0 :invoke :read nil\n0 :ok :read 7"
     assert verdict(read(text)) is False
     assert verdict(read(text, init="7")) is True
@@ -218,7 +218,7 @@ def test_the_first_state_can_be_given(read: Reader) -> None:
     assert read(text, init=":abc").obj.initial == Keyword("abc")
 
 
-def test_keys_with_append_hold_nothing_at_first(read: Reader) -> None:
+def test_keys_with_append_start_empty(read: Reader) -> None:
     def entry(kind: str, f: str, value: str) -> str:
         return f'{{:process 0, :type :{kind}, :f :{f}, :key "0", :value {value}}}\n'
 
@@ -270,7 +270,7 @@ def test_a_lock_can_be_locked_at_first(read: Reader) -> None:
         assert verdict(read(text, init=init)) is False
 
 
-def test_registers_of_jepsens_independent_are_told_apart(read: Reader) -> None:
+def test_keys_of_jepsens_independent_are_separated(read: Reader) -> None:
     text = """
     {:process 0 :type :invoke :f :write :value [5 1]}
     {:process 0 :type :ok     :f :write :value [5 1]}
@@ -285,7 +285,7 @@ def test_registers_of_jepsens_independent_are_told_apart(read: Reader) -> None:
     assert verdict(read(text.replace("[6 2]", "[6 1]"))) is False
 
 
-def test_pairs_as_values_are_no_keys(read: Reader) -> None:
+def test_pairs_as_values_are_not_keys(read: Reader) -> None:
     text = """
     {:process 0 :type :invoke :f :write :value [5 1]}
     {:process 0 :type :ok     :f :write :value [5 1]}
@@ -379,7 +379,7 @@ INVOKE = "{:process 0 :type :invoke :f :write :value 1}\n"
          ":2:37: found ), but the vector of line 2 ends with ]"),
     ],
 )  # fmt: skip
-def test_a_bad_file_is_refused_in_one_sentence_with_the_line_and_the_nearest_right_thing(
+def test_a_bad_file_is_refused_with_its_line_and_a_suggestion(
     read: Reader, text: str | bytes, words: str
 ) -> None:
     with pytest.raises(BadInput) as caught:
@@ -399,7 +399,7 @@ def test_a_model_that_does_not_fit_is_refused_with_one_that_does(read: Reader) -
 
 
 @pytest.mark.parametrize("init", ["", "1 2", "[1", "@"])
-def test_a_first_state_that_is_no_value_is_refused(read: Reader, init: str) -> None:
+def test_an_invalid_initial_state_is_refused(read: Reader, init: str) -> None:
     with pytest.raises(BadInput, match="--init"):
         read(INVOKE, init=init)
 
@@ -409,7 +409,7 @@ def test_a_lock_knows_two_states(read: Reader) -> None:
         read("0 :invoke :acquire nil", init="lockd")
 
 
-def test_a_file_that_is_not_there_is_told(tmp_path: Path) -> None:
+def test_a_missing_file_is_reported(tmp_path: Path) -> None:
     with pytest.raises(BadInput, match="can't be read: No such file"):
         load(tmp_path / "nowhere.edn")
     with pytest.raises(BadInput, match="can't be read: Is a directory"):

@@ -150,7 +150,7 @@ class Number(Message):
 
 
 class Writer(Role):
-    """Sends so many numbers."""
+    """Sends `count` numbers."""
 
     count: int
     done: bool = False
@@ -161,7 +161,7 @@ class Writer(Role):
 
 
 class Log(Role):
-    """Remembers all that it hears in its order, and so has as many states as there are worlds."""
+    """Stores all messages in order of arrival, so it has as many states as there are worlds."""
 
     heard: tuple[int, ...] = ()
 
@@ -187,7 +187,7 @@ class Abort(Message):
 
 
 class Choose(Timer):
-    """A step that a process may take of itself."""
+    """A step that a process may take spontaneously."""
 
     what: Literal["prepare", "commit", "abort"]
 
@@ -243,13 +243,13 @@ class TransactionManager(Role):
 
 
 def two_phase(managers: int) -> World:
-    """To be searched with `copies`: its messages are a set that only grows."""
+    """Build the model, which needs `copies` because its messages are a set that only grows."""
     rm = pids("r", managers)
     return begin([TransactionManager("tm", rm), *map(ResourceManager, rm)])
 
 
 @always()
 def consistent(system: System) -> Verdict:
-    """Never has one aborted and another committed."""
+    """No resource manager commits while another aborts."""
     states = {rm.state for rm in system.all(ResourceManager)}
     return not {"aborted", "committed"} <= states

@@ -1,4 +1,4 @@
-"""Visit every world within reach, breadth first, and look for a broken property."""
+"""The reference search: visits every reachable world breadth first, using only the core."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ class Report:
 
 
 def _narrowed(start: World, properties: list[Property]) -> World:
-    """Pictures and measures see more than the properties, which would make more worlds."""
+    """Keep only the properties' observations, because those of pictures would add worlds."""
     seen = dict.fromkeys(o for p in properties for o in p.sees)
     kept = {
         o: ghost for o, ghost in zip(start.rules.observed, start.ghosts, strict=True) if o in seen
@@ -75,8 +75,10 @@ def explore(
     faults: Faults = Faults(),
     limit: int = 1_000_000,
 ) -> Report:
-    """Breadth first from `start`, so that the first violation has a shortest trace.  `start` must
-    observe what the properties see; nothing else counts."""
+    """Search breadth first from `start`, so that the first violation has a shortest trace.
+
+    `start` must record the observations that the properties read; all others are ignored.
+    """
     properties = list(properties)
     start = _narrowed(start, properties)
     safe = [p for p in properties if p.kind == "always"]
@@ -161,7 +163,7 @@ def _moves(place: _Place) -> Iterator[tuple[Action, Faults]]:
 
 
 def _spans(world: World, left: Faults) -> list[Instant]:
-    """How much time may pass now: till the next thing is due, or a grain of it."""
+    """Return the enabled time steps: up to the next deadline, or one grain."""
     if world.time is None:
         return []
     due, bounded = until_due(world), world.rules.model.delay is not None

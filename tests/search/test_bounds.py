@@ -9,7 +9,7 @@ from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, searched
 
 FEW = 120
-"""A search that sees no more states than this is made again each time."""
+"""The maximum number of states of a search that every test run repeats."""
 
 
 def test_every_protocol_is_searched() -> None:
@@ -26,11 +26,11 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
 
 
 @pytest.mark.parametrize("name", [name for name, row in searched().items() if row.states <= FEW])
-def test_nothing_breaks_in_a_small_search(name: str) -> None:
+def test_a_small_search_finds_no_violation(name: str) -> None:
     assert bounds.again(name, searched()[name].options)
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(900)
-def test_the_file_is_what_the_searches_say() -> None:
+def test_the_file_matches_the_searches() -> None:
     assert bounds.text() == FILE.read_text(encoding="utf-8")

@@ -9,11 +9,11 @@ from playground.catalog.catalog import load, names
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")
 FEW = 2_000
-"""A search that sees no more states than this is done again each time."""
+"""The maximum number of states of a search that every test run repeats."""
 
 
 def rows() -> list[bugs.Row]:
-    """The table, read."""
+    """Parse the table on the page."""
     found, protocol = [], ""
     for line in PAGE.splitlines():
         if line.startswith("## "):
@@ -48,12 +48,12 @@ def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-def test_the_page_is_what_the_searches_say() -> None:
+def test_the_page_matches_the_searches() -> None:
     assert bugs.page() == PAGE
 
 
 def test_every_known_bug_is_on_the_page() -> None:
-    """Of every protocol that there is; and no bug that there is not."""
+    """The page covers every protocol, and lists no bug that does not exist."""
     found = {(row.protocol, row.bug, row.property) for row in rows()}
     known = {
         (name, bug.name, broken)

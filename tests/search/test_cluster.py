@@ -1,4 +1,4 @@
-"""Facts about searches on a cluster: they come to what the search on one machine comes to."""
+"""Tests that a search on a cluster gives the same result as on one machine."""
 
 from __future__ import annotations
 
@@ -33,21 +33,21 @@ ANY = Faults()  # any timer may fire at any time
 
 @between()
 def faithful(before: System, after: System) -> Verdict:
-    """Who has commanded something never begins again."""
+    """A proposer that has reached phase 2 never starts again."""
     pairs = zip(before.all(Proposer), after.all(Proposer), strict=True)
     return all(new.phase >= 2 for old, new in pairs if old.phase == 2)
 
 
 @always()
 def cautious(system: System) -> Verdict:
-    """Nobody succeeds; or else to look at it raises."""
+    """Raise an exception as soon as a proposer succeeds."""
     if any(p.phase == 3 for p in system.all(Proposer)):
         raise ValueError("somebody has")
     return True
 
 
 def facts(result: Result) -> dict[str, Any]:
-    """All that does not depend on how fast it was, nor where."""
+    """Return the parts of a result that depend neither on speed nor on the machine."""
     behaviour = result.behaviour
     assert behaviour is not None
     return {
@@ -64,7 +64,7 @@ def facts(result: Result) -> dict[str, Any]:
     }
 
 
-def test_properties_that_see_the_same_are_one_search(cluster: str) -> None:
+def test_properties_with_the_same_observations_share_a_search(cluster: str) -> None:
     here = search(paxos(), [agreement], ANY)
     there = search(paxos(), [agreement], ANY, cluster=cluster)
     assert there.complete and there.workers == 1
@@ -80,7 +80,7 @@ def test_properties_that_see_the_same_are_one_search(cluster: str) -> None:
     ],
     ids=["rounds", "time", "history"],
 )
-def test_all_that_a_world_holds_finds_its_way(
+def test_every_part_of_a_world_reaches_the_workers(
     cluster: str, module: ModuleType, faults: Faults, setup: dict[str, Any], depth: int | None
 ) -> None:
     here, there = (
@@ -103,7 +103,7 @@ def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
     assert there.never_taken() == here.never_taken() and there.never_run() == here.never_run()
 
 
-def test_the_stubborn_leader_is_found_out_after_18_steps_there_too(cluster: str) -> None:
+def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) -> None:
     result = search(paxos(bug=True), [agreement], ANY, cluster=cluster)
     broken = result.violation
     assert broken is not None and broken.minimal == "shortest"
@@ -115,7 +115,7 @@ def test_a_property_that_raises_is_named(cluster: str) -> None:
         search(paxos(), [cautious], ANY, cluster=cluster)
 
 
-def test_walks_are_those_of_one_machine(cluster: str) -> None:
+def test_walks_match_those_on_one_machine(cluster: str) -> None:
     here, there = (
         search(paxos(), [agreement], ANY, walks=1_000, seed=7, cluster=at) for at in ("", cluster)
     )
@@ -123,7 +123,7 @@ def test_walks_are_those_of_one_machine(cluster: str) -> None:
     assert facts(there) == facts(here)
 
 
-def test_the_walk_with_the_lowest_number_tells_what_it_found(cluster: str) -> None:
+def test_the_lowest_numbered_walk_reports_its_violation(cluster: str) -> None:
     here, there = (
         search(paxos(bug=True), [agreement], ANY, walks=5_000, seed=2, cluster=at)
         for at in ("", cluster)
@@ -152,13 +152,13 @@ def test_a_worker_that_is_killed_costs_work_and_not_the_result(
         (Bounds(seconds=0.5), "seconds"),
     ],
 )
-def test_every_bound_ends_it(cluster: str, bounds: Bounds, stopped: str) -> None:
+def test_every_bound_ends_a_distributed_search(cluster: str, bounds: Bounds, stopped: str) -> None:
     result = search(paxos(K=2), [agreement], ANY, bounds, cluster=cluster)
     assert (result.outcome, result.stopped) == ("bounded", stopped)
     assert result.frontier > 0
 
 
-def test_whoever_hears_of_its_progress_may_stop_it(cluster: str) -> None:
+def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None:
     def hear(progress: Progress) -> None:
         if progress.states > 1_000:
             raise Stopped
@@ -171,7 +171,7 @@ def test_whoever_hears_of_its_progress_may_stop_it(cluster: str) -> None:
     assert time.monotonic() - began < 30
 
 
-def test_what_has_no_name_can_t_be_sent(cluster: str) -> None:
+def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> None:
     nameless = replace(agreement, name="nameless")
     with pytest.raises(SearchError, match="give it a name at the top of a module"):
         search(paxos(), [nameless], ANY, cluster=cluster)
@@ -186,7 +186,9 @@ def test_what_has_no_name_can_t_be_sent(cluster: str) -> None:
         ("127.0.0.1:1", {"fast": True}, "leave out either fast or the cluster"),
     ],
 )
-def test_what_is_no_cluster_is_a_sentence(address: str, how: dict[str, Any], sentence: str) -> None:
+def test_an_invalid_address_gives_a_one_sentence_error(
+    address: str, how: dict[str, Any], sentence: str
+) -> None:
     with pytest.raises(SearchError, match=sentence):
         search(paxos(), [agreement], ANY, cluster=address, **how)
 

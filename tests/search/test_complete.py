@@ -1,4 +1,4 @@
-"""Facts about searches that say "complete": there are no runs that they leave out by mistake."""
+"""Tests that a complete search omits no run by mistake."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ class Client(Role):
 
 
 class Shop(Role):
-    """Notes on its disk what it is about to do, and crosses it out when it is done."""
+    """Writes an intent to disk, and clears it at the end of the step."""
 
     client: Pid
     begun: bool = stable(False)
@@ -58,7 +58,7 @@ class Shop(Role):
 
 
 class SilentShop(Shop):
-    """Nothing at all is left of its step, but in the middle of it there is."""
+    """Takes a step that has no net effect, although its intermediate states differ."""
 
     @upon(Order)
     def deliver(self, src: Pid) -> None:
@@ -106,12 +106,12 @@ def shop(kind: type[Shop] = Shop) -> World:
 
 
 @pytest.mark.parametrize("kind", [Shop, SilentShop])
-def test_a_crash_leaves_on_disk_what_the_end_of_the_step_takes_back(kind: type[Shop]) -> None:
+def test_a_crash_preserves_a_write_that_the_full_step_would_undo(kind: type[Shop]) -> None:
     faults = Faults(crashes=1, recoveries=1, crash_points=9)
     assert search(shop(kind), [again], faults).violation
 
 
-def test_a_crash_that_was_ordered_may_come_in_the_middle_of_a_step() -> None:
+def test_a_requested_crash_may_occur_in_the_middle_of_a_step() -> None:
     assert search(shop(), [begun], Faults(crashes=1, extra=(Crash("shop", 1),))).violation
 
 
@@ -121,7 +121,7 @@ def test_two_properties_may_have_the_same_name() -> None:
         assert search(shop(), properties, faults).violation
 
 
-def test_a_property_may_count_layers_and_look_at_nothing_in_them() -> None:
+def test_a_property_may_count_layers_without_reading_their_fields() -> None:
     start = begin([Whole("p", Part("p"))])
     two = never(lambda system: len(system.all(Part)) == 2)
     assert search(start, [two], asks=[("p", Open(1)), ("p", Open(2))]).violation

@@ -1,4 +1,4 @@
-"""Facts about counterexamples: short, in a readable order, and always true in the core."""
+"""Tests that counterexamples are short, readably ordered, and valid in the core."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def test_an_effect_follows_its_cause_where_it_can() -> None:
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_what_a_random_walk_finds_is_1_minimal(seed: int) -> None:
+def test_a_random_walks_counterexample_is_1_minimal(seed: int) -> None:
     start = paxos(bug=True)
     found = violation(walk(start, [agreement], walks=20_000, seed=seed))
     assert found.minimal == "1-minimal"
@@ -84,8 +84,8 @@ def test_what_a_random_walk_finds_is_1_minimal(seed: int) -> None:
         assert shorter is None or len(shorter) >= len(found.trace)
 
 
-def test_a_run_that_nobody_waits_for_is_told_as_it_is() -> None:
-    """Ctrl-C while it is made shorter, which asks the property again and again."""
+def test_an_interrupted_shrink_reports_the_current_trace() -> None:
+    """Ctrl-C arrives during shrinking, which evaluates the property repeatedly."""
     asked = 0
 
     @always()
@@ -106,7 +106,7 @@ def test_a_run_that_nobody_waits_for_is_told_as_it_is() -> None:
 
 @pytest.mark.slow
 def test_a_run_inside_the_model_is_made_shorter_inside_it() -> None:
-    """A round that ends before its messages have come is shorter, and no bug."""
+    """Ending a round before its messages arrive would be shorter, but is not a bug."""
     generals = session("synchronous/om", {"n": 5, "m": 1, "bug": "tie_own"})
     quarry = SearchOptions(
         properties=["IC1"],
@@ -127,12 +127,12 @@ def test_a_walk_is_the_same_for_the_same_seed() -> None:
     assert first.states == again.states
 
 
-def test_a_walk_that_finds_nothing_says_that_it_has_not_seen_everything() -> None:
+def test_a_walk_without_a_violation_is_incomplete() -> None:
     result = walk(paxos(), [agreement], walks=20)
     assert (result.outcome, result.stopped) == ("bounded", "walks")
 
 
-def test_minimising_leaves_out_what_does_not_matter() -> None:
+def test_minimising_removes_irrelevant_actions() -> None:
     @always()
     def nobody_leads(system: System) -> Verdict:
         """No proposer ever sends its command."""
@@ -146,12 +146,12 @@ def test_minimising_leaves_out_what_does_not_matter() -> None:
     assert not nobody_leads(end(start, short))
 
 
-def test_of_a_run_that_breaks_nothing_there_is_no_shorter_one() -> None:
+def test_a_trace_without_a_violation_is_not_shrunk() -> None:
     assert not list(shrinking(paxos(), [], agreement))
 
 
-def test_what_arrives_twice_is_copied_first() -> None:
-    """Messages that can arrive for ever are copies to the core."""
+def test_a_message_delivered_twice_is_duplicated_first() -> None:
+    """A message that the search delivers repeatedly needs Duplicate actions in the core."""
     file = load("consensus/paxos")
     nodes = file.setup({"proposers": 1, "bug": "count_twice"})
     p = file.property("safe_to_command")
@@ -169,8 +169,8 @@ def test_every_step_of_a_counterexample_is_possible_when_it_is_taken() -> None:
     assert all(a != b for a, b in pairwise(worlds))
 
 
-def test_what_clients_saw_is_not_repaired_by_another_order() -> None:
-    """Told with each effect beside its cause, the second read would begin before the write ends."""
+def test_reordering_does_not_remove_a_history_violation() -> None:
+    """With each effect next to its cause, the second read would begin before the write ends."""
     system = session("registers/abd_regular", {"readers": 1, "bug": "writes_to_one"})
     regular = system.protocol.property("regular")
     world, actions = system.world, list[Action]()
@@ -189,8 +189,8 @@ def test_what_clients_saw_is_not_repaired_by_another_order() -> None:
     assert Violation.of(start, regular, trace, "shortest").trace == trace
 
 
-def test_another_order_does_not_leave_the_model_further() -> None:
-    """What a node sent in the round of its crash is lost after the crash, not before."""
+def test_reordering_violates_no_further_assumption() -> None:
+    """A message from the round of a crash may be lost after the crash, but not before."""
     asked = [f"p{n} Propose value={value}" for n, value in enumerate("CBA", 1)]
     flood = session("synchronous/flood_set", {"bug": "first_two", "opt": True})
     quarry = SearchOptions(properties=["agreement"], asks=asks(flood, asked), crashes=1)

@@ -1,4 +1,4 @@
-"""Facts about the numbers of states, which other checkers have counted too."""
+"""Tests of state counts that other model checkers have confirmed."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import pytest
 from playground.search.engine import run
 from tests.search.models import agreement, consistent, paxos, two_phase
 
-# 277 in PERFORMANCE.md; counted by hand, the reference model puts 230 events to its nodes, too.
+# Counted separately, the reference model also handles 230 distinct events.
 PAXOS_CALLS = 230
 
 
@@ -32,7 +32,7 @@ def test_paxos_over_fifo_links_has_38837_states() -> None:
 
 
 @pytest.mark.parametrize(("managers", "states"), [(3, 288), (5, 8_832)])
-def test_two_phase_commit_of_lamport_has_so_many_states(managers: int, states: int) -> None:
+def test_lamports_two_phase_commit_has_the_known_state_counts(managers: int, states: int) -> None:
     result = run(two_phase(managers), [consistent], copies=True)
     assert result.complete and result.states == states
 
@@ -51,7 +51,7 @@ def test_paxos_with_4_acceptors_has_1945556_states() -> None:
 
 
 @pytest.mark.parametrize("exact", [True, False])
-def test_the_stubborn_leader_is_found_out_after_18_steps(exact: bool) -> None:
+def test_the_stubborn_leader_is_found_after_18_steps(exact: bool) -> None:
     result = run(paxos(bug=True), [agreement], exact=exact)
     assert result.violation is not None
     assert result.violation.property is agreement

@@ -20,7 +20,7 @@ PAXOS = load("consensus/paxos")
 
 
 def asked() -> World:
-    """One leader, with its first message to one acceptor on the way."""
+    """Return a world with one leader, whose first message to the only acceptor is in flight."""
     nodes = PAXOS.setup({"proposers": 1, "acceptors": 1})
     return step(begin(nodes, PAXOS.model(nodes)), Ask("p1", Propose("A")))
 
@@ -32,7 +32,7 @@ def states(crashes: Crashes) -> int:
 
 
 def test_only_nodes_of_these_roles_crash() -> None:
-    """One crash of anybody is one of either role; the worlds without a crash are in both."""
+    """One crash overall is one crash of either role; both searches include crash-free worlds."""
     one = [states(Map({role: 1})) for role in ("acceptor", "proposer")]
     assert states(1) == sum(one) - states(0)
     assert states(1) == explore(asked(), (), Faults(crashes=1, timers=0)).worlds

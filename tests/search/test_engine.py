@@ -1,4 +1,4 @@
-"""Facts about the search: it sees what the plain search sees, and never more than `core.step`."""
+"""Tests that the search agrees with the reference search and with `core.step`."""
 
 from __future__ import annotations
 
@@ -172,7 +172,7 @@ def both(instance: Instance, **options: Any) -> tuple[Report, Result]:
 
 
 @each_instance
-def test_it_counts_what_the_plain_search_counts(instance: Instance) -> None:
+def test_state_counts_match_the_reference_search(instance: Instance) -> None:
     plain, result = both(instance, exact=True)
     if plain.violation is None:
         assert plain.complete and result.complete
@@ -185,7 +185,7 @@ def test_it_counts_what_the_plain_search_counts(instance: Instance) -> None:
 
 
 PINNED = {
-    # states and steps when nothing is left out, and states without what can't break anything
+    # States and steps of the exact search, and states of the reduced one.
     "paxos": (56, 86, 55),
     "paxos, a timer": (673, 1499, 602),
     "paxos, asked late": (706, 1581, 631),
@@ -201,7 +201,7 @@ PINNED = {
 
 
 @pytest.mark.parametrize("name", PINNED)
-def test_our_protocols_have_so_many_states(name: str) -> None:
+def test_included_protocols_have_the_pinned_state_counts(name: str) -> None:
     instance = INSTANCES[name]
     arguments = instance.start(), instance.file.properties, instance.faults
     exact, fewer = run(*arguments, exact=True), run(*arguments)
@@ -211,7 +211,7 @@ def test_our_protocols_have_so_many_states(name: str) -> None:
 
 @pytest.mark.slow
 def test_two_leaders_and_three_acceptors_have_977689_states() -> None:
-    """All that two ballots of our Paxos can come to: every promise is kept."""
+    """Two ballots of the included Paxos violate no property in any reachable state."""
     instance = Instance(
         "consensus/paxos", (), Faults(timers=0, extra=(A, B)), {"proposers": 2, "acceptors": 3}
     )
@@ -220,7 +220,7 @@ def test_two_leaders_and_three_acceptors_have_977689_states() -> None:
 
 
 @each_instance
-def test_what_it_leaves_out_breaks_nothing(instance: Instance) -> None:
+def test_the_reductions_hide_no_violation(instance: Instance) -> None:
     plain, result = both(instance)
     assert (result.violation is None) == (plain.violation is None)
     assert result.violation is not None or result.states <= plain.worlds
@@ -228,9 +228,7 @@ def test_what_it_leaves_out_breaks_nothing(instance: Instance) -> None:
 
 @pytest.mark.parametrize("told", [trace, traces])
 @each_instance
-def test_what_was_told_in_order_is_part_of_a_world(
-    instance: Instance, told: Callable[..., Trace[Event]]
-) -> None:
+def test_a_trace_is_part_of_a_world(instance: Instance, told: Callable[..., Trace[Event]]) -> None:
     history = told(Input, Output)
 
     @always(sees=[history])
@@ -245,7 +243,7 @@ def test_what_was_told_in_order_is_part_of_a_world(
     assert (result.states, result.transitions) == (plain.worlds, plain.transitions)
 
 
-def test_which_of_two_nodes_was_first_makes_no_other_world_for_traces() -> None:
+def test_per_node_traces_ignore_the_order_between_nodes() -> None:
     file = load("available/causal_store")
     asks = [Ask(pid, Put("A", pid)) for pid in ("p1", "p2", "p3")]
     states = []
@@ -262,7 +260,7 @@ def test_which_of_two_nodes_was_first_makes_no_other_world_for_traces() -> None:
     assert states == [1357, 509]
 
 
-def test_a_history_tells_of_a_crash_only_if_it_cuts_an_operation_short() -> None:
+def test_a_history_records_a_crash_only_if_it_interrupts_an_operation() -> None:
     @always(sees=[operations])
     def none_cut(system: System) -> bool:
         return Crashed not in [type(event) for _, event in system.told(operations)]
@@ -281,7 +279,7 @@ def bugs(protocol: str) -> list[str]:
 
 
 @pytest.mark.parametrize("bug", bugs("consensus/synod_ofcons"))
-def test_a_bug_takes_as_many_steps_as_the_plain_search_says(bug: str) -> None:
+def test_counterexample_lengths_match_the_reference_search(bug: str) -> None:
     instance = Instance("consensus/synod_ofcons", (A, B), Faults(), {"n": 2, "bug": bug})
     plain, result = both(instance, exact=True)
     if plain.violation is None:
@@ -303,10 +301,8 @@ def last_systems(result: Result) -> list[World]:
 @each_instance
 @settings(max_examples=5)
 @given(seed=st.integers(0, 2**32))
-def test_on_random_walks_each_packed_step_is_that_of_the_core(
-    instance: Instance, seed: int
-) -> None:
-    """Also that packing loses nothing."""
+def test_on_random_walks_each_packed_step_matches_the_core(instance: Instance, seed: int) -> None:
+    """This also checks that packing is lossless."""
     random = Random(seed)
     start = instance.start()
     for exact in (False, True):
@@ -332,10 +328,10 @@ EVERYTHING = Faults(
 @pytest.mark.parametrize("name", names())
 @settings(max_examples=2)
 @given(seed=st.integers(0, 2**32), exact=st.booleans())
-def test_of_every_protocol_each_packed_step_is_that_of_the_core(
+def test_for_every_protocol_each_packed_step_matches_the_core(
     name: str, fifo: bool, seed: int, exact: bool
 ) -> None:
-    """With its own workload, its own timing, and all faults that there are."""
+    """Each protocol runs with its own workload and timing, and with every kind of fault."""
     file = load(name)
     nodes = file.setup({})
     asks = tuple(client(*ask) for ask in file.workload(nodes))
@@ -360,7 +356,7 @@ def test_of_every_protocol_each_packed_step_is_that_of_the_core(
         assert space.unpack(packed) == world
 
 
-def test_it_is_the_same_search_every_time() -> None:
+def test_a_search_is_deterministic() -> None:
     instance = INSTANCES["2pc, crash"]
     results = [run(instance.start(), instance.file.properties, instance.faults) for _ in range(2)]
     assert results[0].states == results[1].states
@@ -377,14 +373,14 @@ def test_signatures_decide_what_may_be_forged() -> None:
     assert run(start, (), instance.faults, exact=True).states == plain.worlds
 
 
-def test_where_nothing_comes_up_again_it_remembers_nothing_and_finds_the_same(
+def test_a_search_without_caching_gives_the_same_result(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(behaviour, "FRUITLESS", 50)
 
     @always()
     def unsorted(system: System) -> bool:
-        """The numbers are never heard in falling order."""
+        """The numbers never arrive in descending order."""
         return all(log.heard != (4, 3, 2, 1, 0) for log in system.all(Log))
 
     result = run(models.log(5), [])
@@ -394,7 +390,7 @@ def test_where_nothing_comes_up_again_it_remembers_nothing_and_finds_the_same(
     assert found is not None and len(found.trace) == 5
 
 
-def test_the_bound_of_memory_counts_the_states_of_nodes_too() -> None:
+def test_the_memory_bound_includes_node_states() -> None:
     """A node with as many states as there are worlds needs more memory than the worlds."""
     result = run(models.log(7), [], bounds=Bounds(memory=5_000_000))
     assert (result.outcome, result.stopped) == ("bounded", "memory")
@@ -418,7 +414,7 @@ class Giver(Role):
         self.send(Promise(), to="b")
 
 
-def test_a_crash_may_cut_short_what_an_input_caused() -> None:
+def test_a_crash_may_interrupt_the_handling_of_an_input() -> None:
     @always(sees=[sent(Promise)])
     def kept(system: System) -> Verdict:
         return len(system.seen(sent(Promise))) >= sum(g.given for g in system.all(Giver))

@@ -1,4 +1,4 @@
-"""Facts about the search on arrays: it sees what the exact search sees."""
+"""Tests that the search on arrays agrees with the exact search."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ def told(result: Result) -> tuple[object, ...]:
 
 @pytest.mark.parametrize("exact", [True, False])
 @pytest.mark.parametrize("name", INSTANCES)
-def test_it_counts_what_the_exact_search_counts(name: str, exact: bool) -> None:
-    """Also with properties of steps, goals, and facts that observers have seen."""
+def test_state_counts_match_the_exact_search(name: str, exact: bool) -> None:
+    """This includes step properties, goals and observations."""
     instance = INSTANCES[name]
     given = instance.start(), instance.file.properties, instance.faults
     slow, quick = run(*given, exact=exact), run(*given, exact=exact, fast=True)
@@ -62,7 +62,7 @@ def test_the_large_pinned_counts_are_the_same() -> None:
 
 
 @pytest.mark.parametrize("exact", [True, False])
-def test_its_counterexample_is_a_shortest_one_and_true_in_the_core(exact: bool) -> None:
+def test_a_counterexample_is_shortest_and_valid_in_the_core(exact: bool) -> None:
     result = run(paxos(bug=True), [agreement], exact=exact, fast=True)
     assert result.violation is not None and len(result.violation.trace) == 18
     world = result.start
@@ -71,7 +71,7 @@ def test_its_counterexample_is_a_shortest_one_and_true_in_the_core(exact: bool) 
     assert not agreement(world)
 
 
-def test_a_broken_step_is_found() -> None:
+def test_a_violating_step_is_found() -> None:
     @between()
     def never_accepts(before: System, after: System) -> Verdict:
         """No acceptor ever accepts."""
@@ -92,7 +92,7 @@ def test_a_broken_step_is_found() -> None:
         (Bounds(states=500), "states"),
     ],
 )
-def test_every_bound_ends_it(bounds: Bounds, stopped: str) -> None:
+def test_every_bound_ends_a_fast_search(bounds: Bounds, stopped: str) -> None:
     result = search(paxos(), [agreement], Faults(), bounds, fast=True)
     assert (result.outcome, result.stopped) == ("bounded", stopped)
     assert result.frontier > 0
@@ -109,7 +109,7 @@ def test_chunks_make_no_difference(monkeypatch: pytest.MonkeyPatch) -> None:
     assert told(run(paxos(), [agreement], fast=True)) == whole
 
 
-def test_where_nothing_comes_up_again_the_exact_search_takes_over(
+def test_the_exact_search_takes_over_if_node_states_never_repeat(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("playground.search.packed.behaviour.FRUITLESS", 50)
@@ -118,7 +118,7 @@ def test_where_nothing_comes_up_again_the_exact_search_takes_over(
     assert "about as many states" in result.unfit
 
 
-def test_a_set_of_numbers_says_which_are_new() -> None:
+def test_a_set_of_numbers_reports_the_new_ones() -> None:
     random = np.random.default_rng(1)
     numbers, known = Numbers(4), set[int]()
     for _ in range(5):
@@ -130,7 +130,7 @@ def test_a_set_of_numbers_says_which_are_new() -> None:
     assert numbers.count == len(known)
 
 
-def test_a_table_finds_what_was_put_there() -> None:
+def test_a_table_returns_stored_values() -> None:
     lookup = Lookup()
     keys = digest(np.arange(1, 5_001, dtype=np.uint64)[None, :])
     for n, key in enumerate(keys[:2_500].tolist()):
@@ -138,7 +138,7 @@ def test_a_table_finds_what_was_put_there() -> None:
     assert lookup.find(keys).tolist() == [*range(2_500), *[-1] * 2_500]
 
 
-def test_a_digest_looks_at_the_bits_under_its_mask_alone() -> None:
+def test_a_digest_depends_only_on_the_masked_bits() -> None:
     rows = np.array([[1, 3, 1], [7, 7, 8]], np.uint64)
     assert len(set(digest(rows).tolist())) == 3
     first, second, third = digest(rows, 1 | 255 << 64).tolist()
@@ -146,7 +146,7 @@ def test_a_digest_looks_at_the_bits_under_its_mask_alone() -> None:
     assert digest(rows[:, :1]) == digest(np.array([[1], [7], [0]], np.uint64))
 
 
-def test_without_numpy_it_says_what_to_install() -> None:
+def test_a_missing_numpy_gives_an_install_hint() -> None:
     code = (
         "import sys; sys.modules['numpy'] = None\n"
         "from playground.search import SearchError, search\n"
@@ -158,7 +158,7 @@ def test_without_numpy_it_says_what_to_install() -> None:
     assert done.stdout == "a fast search needs numpy: pip install 'protocol-playground[fast]'\n"
 
 
-def test_symmetry_is_for_the_exact_search() -> None:
+def test_symmetry_falls_back_to_the_exact_search() -> None:
     result = run(paxos(), [agreement], symmetry="Acceptor", fast=True)
     assert result.complete and result.unfit == "symmetry reduction"
     with pytest.raises(SearchError):

@@ -1,4 +1,4 @@
-"""Facts about docs/forgeries.md: what forged messages break, with each way to know a sender."""
+"""Tests of docs/forgeries.md: the violations that forgeries cause under each authentication."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
-def test_the_page_is_what_the_searches_say() -> None:
+def test_the_page_matches_the_searches() -> None:
     assert forgeries.page() == PAGE
 
 
@@ -39,8 +39,8 @@ def test_every_protocol_is_on_the_page() -> None:
     assert [row.split(" | ")[0].removeprefix("| ") for row in forgeries.known()] == names()
 
 
-def test_authentication_codes_and_signatures_stop_every_stranger() -> None:
-    """So only what a traitor does is worth a column."""
+def test_macs_and_signatures_stop_every_external_attacker() -> None:
+    """Therefore the page needs a column only for traitors."""
     for auth in ("mac", "sig"):
         found = forgeries.searched(
             "consensus/paxos", f"--auth {auth} --timers 0 --forgeries 1 --states 20000"

@@ -1,4 +1,4 @@
-"""Facts about goals: dead ends, livelocks, and what can still be decided."""
+"""Tests of goals: dead ends, livelocks and valence."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def pair(**setup: Any) -> Session:
     return session("commit/two_phase_commit", {"participants": 2, **setup})
 
 
-def test_two_phase_commit_always_gets_there_while_nobody_crashes() -> None:
+def test_two_phase_commit_terminates_without_crashes() -> None:
     found = find_violation(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
     assert found.result.complete and found.result.violation is None
 
@@ -47,14 +47,15 @@ def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
     assert "blocked" in found.report()["violation"]["why"]
 
 
-def test_with_a_recovery_it_does_not_block() -> None:
+def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
     quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=1)
     assert find_violation(pair(), quarry).result.complete
 
 
 def test_of_several_goals_none_is_forgotten() -> None:
-    """Neither what was seen for the first, nor that it was not all; and the first does not take the
-    time of the next."""
+    """The first goal's statistics and incompleteness are kept, and it does not use up the time of
+    the next.
+    """
     alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
     asked, brief = asks(alone), Bounds(states=12, seconds=3)
     each = [
@@ -65,7 +66,7 @@ def test_of_several_goals_none_is_forgotten() -> None:
     assert [r.outcome for r in each] == ["complete", "bounded", "bounded"]
 
 
-def test_a_traitor_can_keep_generals_from_nothing_as_long_as_they_have_rounds() -> None:
+def test_a_traitor_cannot_block_generals_in_rounds() -> None:
     generals = session("synchronous/om", {"n": 3})
     quarry = SearchOptions(properties=["decided"], asks=asks(generals), corrupt=1, forgeries=1)
     result = find_violation(generals, quarry).result
@@ -76,7 +77,7 @@ def test_a_traitor_can_keep_generals_from_nothing_as_long_as_they_have_rounds() 
     assert result.states > 4 * honest.states  # each of four may be the traitor
 
 
-def test_a_dead_end_is_one_and_the_step_before_is_not() -> None:
+def test_a_reported_dead_end_is_one_but_its_predecessor_is_not() -> None:
     asked = played("commit/two_phase_commit", "ask c Begin", setup={"participants": 2})
     goal = asked.protocol.property("decided")
     result = dead_end(asked.world, goal, Faults(crashes=1), copies=True)
@@ -93,10 +94,10 @@ def walked(world: World, trace: tuple[Any, ...]) -> World:
     return world
 
 
-def test_ctrl_c_while_it_looks_for_circles_tells_what_was_seen() -> None:
+def test_ctrl_c_during_the_livelock_search_reports_the_progress() -> None:
     @eventually()
     def interrupted(system: System) -> Verdict:
-        """Packed worlds are asked first, and those of the core when it comes to circles."""
+        """Interrupt the livelock search, which unlike the dead-end search uses core worlds."""
         if isinstance(system, World):
             raise KeyboardInterrupt
         return success(system)
@@ -106,7 +107,7 @@ def test_ctrl_c_while_it_looks_for_circles_tells_what_was_seen() -> None:
     assert result.states >= 50 and result.violation is None
 
 
-def test_what_the_bounds_leave_unexplored_counts_as_hopeful() -> None:
+def test_unexplored_states_are_assumed_to_reach_the_goal() -> None:
     result = dead_end(paxos(), success, bounds=Bounds(states=3_000))
     assert (result.outcome, result.stopped) == ("bounded", "states")
 
@@ -125,7 +126,7 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
     assert canonical(begins) == canonical(found.world) and begins != found.world
 
 
-def test_a_session_that_follows_it_calls_it_a_livelock() -> None:
+def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
     duel = session("consensus/paxos", {"acceptors": 1})
     asked = asks(duel, ["p1 Propose value=A", "p2 Propose value=B"])
     found = find_violation(
@@ -136,13 +137,13 @@ def test_a_session_that_follows_it_calls_it_a_livelock() -> None:
     assert duel.verdicts()["chosen"] == "livelock"
 
 
-def test_one_leader_alone_goes_round_in_no_circle() -> None:
+def test_a_single_leader_has_no_livelock() -> None:
     alone = played("consensus/paxos", "ask p1 Propose value=A", setup={"proposers": 1})
     chosen = alone.protocol.property("chosen")
     assert livelock(alone.world, chosen, Bounds(seconds=0.2), walks=20) is None
 
 
-def test_two_proposals_leave_everything_open_until_a_majority_has_accepted() -> None:
+def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
     asked = ("ask p1 Propose value=A", "ask p2 Propose value=B")
     open_ = played("consensus/paxos", *asked, setup={"acceptors": 2})
     assert valence(open_).word == "bivalent"
@@ -151,13 +152,13 @@ def test_two_proposals_leave_everything_open_until_a_majority_has_accepted() -> 
     assert valence(open_).word == "A-valent"
 
 
-def test_one_proposal_can_only_be_decided_and_none_cannot() -> None:
+def test_one_proposal_is_univalent_and_none_gives_no_decision() -> None:
     assert valence(played("consensus/paxos", "ask p1 Propose value=A")).word == "A-valent"
     assert valence(session("consensus/paxos")).word == "no decision"
 
 
 def test_a_leader_that_was_overtaken_can_still_win_by_trying_again() -> None:
-    """What is under way alone would decide B."""
+    """The messages in flight alone would decide B."""
     asked = ("ask p1 Propose value=A", "deliver Prepare p1>*", "ask p2 Propose value=B")
     overtaken = played("consensus/paxos", *asked, "deliver Prepare p2>*", "deliver Promise *>*")
     assert valence(overtaken).word == "bivalent"
@@ -168,24 +169,24 @@ def test_valence_is_unknown_where_the_bound_is_too_narrow() -> None:
     assert valency(asked.world, Faults(timers=0), Bounds(states=10)).word == "unknown"
 
 
-def test_what_a_traitor_says_that_it_decided_makes_nothing_bivalent() -> None:
+def test_a_traitors_decision_does_not_count_for_valence() -> None:
     lied_to = played("synchronous/om", "corrupt l3 turncoat", "ask c Command value=ATTACK")
     assert valency(lied_to.world, Faults(timers=1)).word == "ATTACK-valent"
 
 
-def test_while_a_traitor_commands_nothing_is_settled() -> None:
+def test_a_traitorous_commander_keeps_the_run_bivalent() -> None:
     told = played("synchronous/om", "ask c Command value=ATTACK", "corrupt c")
     assert valence(told).word == "bivalent"
 
 
-def test_where_nobody_knows_what_a_traitor_may_say_the_valence_is_unknown() -> None:
+def test_valence_is_unknown_without_a_list_of_forgeries() -> None:
     asked = ("ask c Begin", "corrupt p1")
     told = played("commit/two_phase_commit", *asked, setup={"participants": 1})
     assert not hasattr(told.protocol.module, "forgeries")
     assert valence(told).word in ("bivalent", "unknown")
 
 
-def test_the_shortest_way_to_a_goal_is_told() -> None:
+def test_the_shortest_path_to_a_goal_is_reported() -> None:
     happy = played("consensus/paxos", "ask p1 Propose value=A")
     found = path_to(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
     assert found.result.violation is not None
@@ -193,7 +194,7 @@ def test_the_shortest_way_to_a_goal_is_told() -> None:
     assert happy.state.step == 1  # the session has not moved
 
 
-def test_what_can_not_be_reached_any_more_has_no_way() -> None:
+def test_an_unreachable_goal_has_no_path() -> None:
     down = played("consensus/paxos", "ask p1 Propose value=A", "crash p1")
     found = path_to(down, down.protocol.property("chosen"))
     assert found.result.complete and found.trace == ()
@@ -209,7 +210,7 @@ def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) ->
 
 
 @pytest.mark.parametrize("protocol", ["detectors/heartbeat", "detectors/ping_ack"])
-def test_a_detector_that_is_given_time_suspects_who_is_down(protocol: str) -> None:
+def test_a_detector_eventually_suspects_crashed_nodes(protocol: str) -> None:
     start = session(protocol, {"n": 2})
     quarry = SearchOptions(
         properties=["completeness"], asks=asks(start), crashes=1, recoveries=0, horizon=Instant(30)
@@ -218,8 +219,8 @@ def test_a_detector_that_is_given_time_suspects_who_is_down(protocol: str) -> No
 
 
 @pytest.mark.slow
-def test_what_is_lost_with_a_crash_can_put_a_goal_out_of_reach() -> None:
-    """Synod sends once, so two crashes in the middle of a reply are enough; played, it is so."""
+def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
+    """Synod does not retransmit, so two crashes during a reply suffice, as a replay confirms."""
     start = session("consensus/synod_ofcons")
     quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2)
     found = find_violation(start, quarry)
@@ -229,8 +230,8 @@ def test_what_is_lost_with_a_crash_can_put_a_goal_out_of_reach() -> None:
     assert start.verdicts()["returns"] == "blocked"
 
 
-def test_who_waits_for_a_failure_detector_hears_the_truth_in_the_end() -> None:
-    """With Omega a proposer is told who leads, though nobody asks for that."""
+def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
+    """With Omega, a proposer learns the leader without any input from the workload."""
     start = session("consensus/omega_consensus", {"n": 2})
     quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=QUICK)
     assert find_violation(start, quarry).result.violation is None

@@ -1,4 +1,4 @@
-"""Facts about the search as others use it, in their own tests."""
+"""Tests of the search as a library for users' own tests."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def test_a_register_is_searched_as_it_is() -> None:
     assert search(abd_atomic).check().complete
 
 
-def test_a_handler_that_raises_is_told_with_the_run_to_it(tmp_path: Path) -> None:
+def test_a_raising_handler_is_reported_with_its_trace(tmp_path: Path) -> None:
     file = tmp_path / "counts.py"
     file.write_text(RAISING)
     module = load(str(file)).module
@@ -54,7 +54,7 @@ def test_a_handler_that_raises_is_told_with_the_run_to_it(tmp_path: Path) -> Non
         step(world, last)
 
 
-def test_a_failure_tells_the_run() -> None:
+def test_a_failure_shows_the_trace() -> None:
     with pytest.raises(AssertionError) as failed:
         search(models.paxos(bug=True), [models.agreement], ANY).check()
     told = str(failed.value).splitlines()
@@ -63,7 +63,7 @@ def test_a_failure_tells_the_run() -> None:
     assert told[2] == "  1. fire p1 Retry()" and len(told) == 20
 
 
-def test_a_search_that_was_cut_short_is_a_failure_unless_that_is_fine() -> None:
+def test_an_incomplete_search_fails_the_check_unless_allowed() -> None:
     result = search(models.paxos(), [models.agreement], ANY, Bounds(states=500))
     assert (result.outcome, result.stopped) == ("bounded", "states")
     assert result.frontier > 0
@@ -80,7 +80,7 @@ def test_a_search_that_was_cut_short_is_a_failure_unless_that_is_fine() -> None:
         (Bounds(memory=1), "memory"),
     ],
 )
-def test_every_bound_ends_it(bounds: Bounds, stopped: str) -> None:
+def test_every_bound_ends_a_search(bounds: Bounds, stopped: str) -> None:
     result = search(models.paxos(), [models.agreement], ANY, bounds)
     assert (result.outcome, result.stopped) == ("bounded", stopped)
 
@@ -90,7 +90,7 @@ def test_a_bound_that_is_not_reached_leaves_it_complete() -> None:
     assert result.complete and result.states == 31_329
 
 
-def test_whoever_hears_of_its_progress_may_stop_it() -> None:
+def test_a_progress_callback_may_stop_a_search() -> None:
     heard: list[Progress] = []
 
     def hear(progress: Progress) -> None:
@@ -104,7 +104,9 @@ def test_whoever_hears_of_its_progress_may_stop_it() -> None:
     assert [p.states for p in heard] == sorted(p.states for p in heard)
 
 
-def test_with_many_nodes_it_looks_at_the_clock_more_often(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_time_limit_is_checked_more_often_with_many_nodes(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(breadth_first, "CHUNK", 32)
     told: list[Progress] = []
     search(echo, bounds=Bounds(depth=2), setup={"clients": 20}, progress=told.append)
@@ -117,7 +119,7 @@ def test_walks_are_never_complete() -> None:
     result.check(complete=False)
 
 
-def test_a_property_of_facts_that_never_were_is_named() -> None:
+def test_a_vacuous_property_is_named() -> None:
     idle = search(paxos, setup={"proposers": 1, "acceptors": 1}, asks=[])
     assert "validity" in idle.unseen and idle.never_reached == ("chosen", "decided")
     silent = search(abd_atomic, asks=[])
@@ -134,17 +136,19 @@ def test_a_property_of_facts_that_never_were_is_named() -> None:
         (Faults(forgeries=1), Bounds(), "offers no finite forgeries"),
     ],
 )
-def test_nonsense_is_refused_with_a_sentence(faults: Faults, bounds: Bounds, sentence: str) -> None:
+def test_invalid_arguments_give_a_one_sentence_error(
+    faults: Faults, bounds: Bounds, sentence: str
+) -> None:
     with pytest.raises(SearchError, match=sentence):
         search(models.paxos(), [models.agreement], faults, bounds)
 
 
-def test_a_parameter_that_there_is_not_is_named() -> None:
+def test_an_unknown_parameter_is_named() -> None:
     with pytest.raises(SearchError, match="'acceptor'; did you mean acceptors"):
         search(paxos, setup={"acceptor": 3})
 
 
-def test_what_the_module_offers_is_forged() -> None:
+def test_the_modules_forgeries_are_tried() -> None:
     setup = {"proposers": 1, "acceptors": 1}
     forged = search(paxos, [paxos.validity], Faults(timers=0, forgeries=1), setup=setup)
     assert forged.violation is not None
@@ -160,6 +164,6 @@ def test_a_property_that_raises_is_named() -> None:
         search(models.paxos(), [hasty], ANY)
 
 
-def test_a_world_that_does_not_observe_what_is_asked_is_refused() -> None:
+def test_a_world_without_the_needed_observations_is_refused() -> None:
     with pytest.raises(SearchError, match="agreement reads an observation that is not"):
         search(models.paxos(), [paxos.agreement])

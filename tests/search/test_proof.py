@@ -1,4 +1,4 @@
-"""Facts about proofs: they cover all that a search would try, and never more than is true."""
+"""Tests that proofs cover every state of a search, and never prove a false property."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ CRASH = Faults(crashes=1, recoveries=1, timers=1, crash_points=99)
 
 @pytest.fixture
 def at_once(monkeypatch):
-    """Looks for a proof before it tries much."""
+    """Start the prover immediately."""
     monkeypatch.setattr(breadth_first, "MANY", 0)
 
 
 def space_of(monkeypatch, name, setup, options):
-    """The worlds that `playground search` would try."""
+    """Return the state space that `playground search` would explore."""
     run, spaces, real = session(name, setup), [], driver.run
 
     def note(world, properties, faults, *_, **__):
@@ -87,7 +87,7 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
 
 
 @pytest.mark.usefixtures("at_once")
-def test_a_proof_that_is_paused_again_and_again_comes_to_the_same(monkeypatch):
+def test_a_repeatedly_paused_proof_gives_the_same_result(monkeypatch):
     whole = search(paxos, faults=CRASH).check()
     monkeypatch.setattr(prover, "HEAD_START", 0)
     monkeypatch.setattr(effort, "POLL_WORK", 100)
@@ -125,7 +125,7 @@ SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize("name", [slow_unless(row.states < 45, n) for n, row in SMALL.items()])
-def test_the_exact_search_says_the_same_of_a_correct_protocol(name, monkeypatch):
+def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
     assert usual["violation"] is exact["violation"] is None
@@ -164,7 +164,5 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
         ("sm --set n=4", "complete"),
     ],
 )
-def test_one_traitor_who_says_anything_beats_only_three_generals_without_signatures(
-    generals, verdict
-):
+def test_one_arbitrary_traitor_defeats_only_three_generals_without_signatures(generals, verdict):
     assert bugs.report_of(f"{generals} --corrupt 1 --forgeries any")["verdict"] == verdict

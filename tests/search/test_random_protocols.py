@@ -1,4 +1,4 @@
-"""Proofs and detected symmetry against a search of every world, on protocols made by chance."""
+"""Tests of proofs and detected symmetry against a full search, on random protocols."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from playground.search.packed.space import Space
 from playground.search.proof.prover import Prover
 
 MOST = 1_500
-"""Worlds of one protocol that are compared."""
+"""The number of worlds per protocol that are compared."""
 
 
 class Say(Message, signed=True):
@@ -59,7 +59,7 @@ class Done(Output):
 
 
 class Node(Role):
-    """Reacts as its seed says; `quirk` is a state in which it differs from its peers."""
+    """Reacts according to its seed; `quirk` is a state in which it differs from its peers."""
 
     seed: int
     peers: tuple[Pid, ...]
@@ -117,7 +117,7 @@ class Node(Role):
 
 
 def instance(seed, spokes):
-    """A hub with spokes, and what may go wrong."""
+    """Generate a star of nodes and a fault budget."""
     lot = Random(seed)
     timing, odd = lot.choice(["async", "async", "timed", "rounds"]), lot.choice(spokes + "-")
     nodes = [Node("h", -seed, tuple(spokes), timing, None)]
@@ -142,14 +142,15 @@ def instance(seed, spokes):
 
 
 def sight(system, sees):
-    """It reads `disk` only in some worlds, as properties do."""
+    """Read `disk` only in some worlds, as real properties do."""
     nodes = [(n.pid, n.x, n.x == 2 and n.disk) for n in system.up(Node)]
     return *nodes, *(system.told(o) if o.none == () else system.seen(o) for o in sees)
 
 
 def compared(start, faults):
-    """The space; what can be seen in its first worlds and steps; and properties that cross off
-    whatever they are asked about."""
+    """Return the space, the observable values of its first worlds and steps, and properties that
+    cross off each value they are evaluated on.
+    """
     space, sees = Space(Behaviour(start), faults, widths=Widths(16, 16, 8)), start.rules.observed
     worlds, todo, missing = {space.first: start}, [space.first], set()
     for world in todo:
@@ -170,7 +171,7 @@ def compared(start, faults):
 
 
 def missed_by_proof(seed):
-    """None if there is no proof soon."""
+    """Return the values that a proof misses, or None if it does not finish quickly."""
     space, missing, properties = compared(*instance(seed, "ab"[: 1 + seed % 2]))
     prover = Prover(properties)
     prover.take_turn(space, 0, lambda: False)
@@ -178,7 +179,7 @@ def missed_by_proof(seed):
 
 
 def missed_by_symmetry(seed):
-    """None if the search does not end soon."""
+    """Return the values that a symmetric search misses, or None if it does not finish quickly."""
     start, faults = instance(seed, "abc")
     _, missing, properties = compared(start, faults)
     result = run(start, properties, faults, Bounds(states=MOST), symmetry="auto")

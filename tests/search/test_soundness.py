@@ -1,4 +1,4 @@
-"""Violations that a reduction could hide, and what a clean verdict admits."""
+"""Tests of violations that a reduction could hide, and of a clean verdict's caveats."""
 
 from __future__ import annotations
 

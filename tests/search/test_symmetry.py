@@ -1,4 +1,4 @@
-"""Facts about symmetry: interchangeable nodes make fewer worlds, and break no less."""
+"""Tests that symmetry reduction removes states but no violations."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_paxos_has_a_sixth_of_its_states(exact: bool, all_: int, classes: int) -
 
 
 @pytest.mark.slow
-def test_with_4_acceptors_a_twentieth() -> None:
+def test_paxos_with_4_acceptors_has_a_twentieth_of_its_states() -> None:
     assert run(paxos(acceptors=4), [agreement], symmetry="acceptor").states == 25_403
 
 
@@ -39,13 +39,13 @@ def test_resource_managers_are_alike_too() -> None:
 
 
 @pytest.mark.parametrize("exact", [True, False])
-def test_a_bug_is_found_as_soon_and_told_by_true_names(exact: bool) -> None:
+def test_a_bug_is_found_at_the_same_depth_and_reported_with_real_names(exact: bool) -> None:
     found = run(paxos(bug=True), [agreement], exact=exact, symmetry="Acceptor").violation
     assert found is not None
     assert len(found.trace) == 18 and not agreement(found.world)
 
 
-def test_the_clock_is_watched_while_properties_are_asked_under_other_names() -> None:
+def test_the_time_limit_applies_while_images_are_checked() -> None:
     result = run(paxos(), [agreement], bounds=Bounds(seconds=0), symmetry="Acceptor")
     assert (result.stopped, result.transitions) == ("seconds", 0)
 
@@ -58,12 +58,12 @@ def test_a_large_group_is_only_sampled(monkeypatch) -> None:
     assert result.complete and len(asked) < result.states
 
 
-def test_a_role_that_there_is_not_twice_is_refused() -> None:
+def test_a_role_with_fewer_than_two_nodes_is_refused() -> None:
     with pytest.raises(SearchError, match="two nodes of the role Learner"):
         search(paxos(), [agreement], symmetry="Learner")
 
 
-def test_links_that_keep_their_order_are_refused() -> None:
+def test_fifo_links_are_refused() -> None:
     with pytest.raises(SearchError, match="does not support FIFO links"):
         run(paxos(fifo=True), [agreement], symmetry="Acceptor")
 
@@ -91,12 +91,12 @@ class Odd(Role):
 
 @always()
 def calm(system: System) -> Verdict:
-    """Nobody but a is excited."""
+    """No node other than a is excited."""
     return all(node.pid == "a" for node in system.all(Odd) if node.excited)
 
 
 def test_nodes_that_are_not_alike_give_no_false_alarm() -> None:
-    """The search is told that they are alike; then a run is told by true names, or none."""
+    """The nodes are wrongly declared symmetric; any reported trace must use the real names."""
     start = begin([Sender("s", ("a", "b", "c")), Odd("a"), Odd("b"), Odd("c")])
     with suppress(SearchError):  # "these nodes can't be interchanged"
         result = run(start, [calm], Faults(), symmetry="Odd")
@@ -104,7 +104,7 @@ def test_nodes_that_are_not_alike_give_no_false_alarm() -> None:
 
 
 def test_a_role_with_a_primary_in_it_is_refused() -> None:
-    """All are replicas, and only the first of them passes on what it hears."""
+    """All nodes are replicas, but only the first forwards messages."""
 
     class Ping(Message):
         pass

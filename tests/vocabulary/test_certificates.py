@@ -1,4 +1,4 @@
-"""Facts about signed messages that others are shown."""
+"""Tests of signed messages that are forwarded as proof."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ NOTARY = "tests/vocabulary/certificates.py"
 HELLO = digest("hello")
 
 
-def test_a_handler_may_keep_and_show_what_its_sender_signed() -> None:
+def test_a_handler_may_store_and_forward_its_senders_signature() -> None:
     run = played(NOTARY, "ask n Certify text=hello", "run fifo 100")
     votes = run.world.nodes["n"].votes  # type: ignore[attr-defined]
     assert sorted(map(str, votes)) == [f"Signed(Vote({HELLO}), w{i})" for i in (1, 2, 3)]
@@ -27,7 +27,7 @@ def test_a_handler_may_keep_and_show_what_its_sender_signed() -> None:
         ("{yes}", r"yes is not a signed value, as in Signed\(Vote\(...\), p1\)"),
     ],
 )
-def test_what_nobody_signed_or_has_another_type_is_refused(votes: str, why: str) -> None:
+def test_an_unsigned_or_mistyped_certificate_is_refused(votes: str, why: str) -> None:
     run = played(NOTARY, "ask n Certify text=hello", "deliver Request n>w1", "deliver Vote w1>n")
     run.say("corrupt n")
     run.say(f"forge Certificate n>w3 votes={{Signed(Vote({HELLO}), w1)}}")
@@ -53,11 +53,11 @@ class Careless(Role):
         self.original()
 
 
-def test_a_message_that_nobody_signs_has_no_signed_original() -> None:
+def test_an_unsigned_message_has_no_original() -> None:
     with pytest.raises(HandlerFailed, match="has not just received a signed message"):
         step(begin([Careless("p")], Model()), Ask("p", Go()))
 
 
-def test_equal_values_have_the_same_digest_and_others_another_one() -> None:
+def test_only_equal_values_have_the_same_digest() -> None:
     assert digest(Map({2: "b", 1: "a"})) == digest(Map({1: "a", 2: "b"})) == "hcecc591"
     assert len({digest(value) for value in (1, "1", (1,), None, frozenset({1}))}) == 5

@@ -1,4 +1,4 @@
-"""Facts about what a node chooses: coins, and partners."""
+"""Tests of nondeterministic choices, such as coins and gossip partners."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def tossing(*lines: str) -> Session:
     return run
 
 
-def test_who_has_to_choose_does_nothing_else_before() -> None:
+def test_a_pending_choice_blocks_other_events() -> None:
     run = tossing()
     assert run.world.choosing == {"p2"}
     for line in ("deliver Report p1>p2", "ask p2 Propose x=0"):
@@ -56,25 +56,25 @@ def test_who_has_to_choose_does_nothing_else_before() -> None:
             run.say(line)
 
 
-def test_one_option_takes_the_others_with_it() -> None:
+def test_choosing_an_option_removes_the_others() -> None:
     run = tossing("choose p2 Coin side=1")
     assert (run.world.choosing, run.world.timers) == (frozenset(), frozenset())
     assert run.world.nodes["p2"].x == 1  # type: ignore[attr-defined]
     assert str(parse("choose p2 Coin side=1")) == script(run)[-1] == "choose p2 Coin side=1"
 
 
-def test_a_choice_can_be_taken_back_and_made_otherwise() -> None:
+def test_a_choice_can_be_undone_and_made_differently() -> None:
     run = tossing("choose p2 Coin side=1", "undo", "choose p2 Coin side=0")
     assert run.world.nodes["p2"].x == 0  # type: ignore[attr-defined]
     assert len(run.history.branches) == 2
 
 
-def test_a_crash_forgets_that_there_was_something_to_choose() -> None:
+def test_a_crash_discards_a_pending_choice() -> None:
     run = tossing("crash p2", "recover p2")
     assert (run.world.choosing, run.world.timers) == (frozenset(), frozenset())
 
 
-def test_what_is_no_choice_can_not_be_chosen() -> None:
+def test_only_a_pending_option_can_be_chosen() -> None:
     with pytest.raises(BadInput, match="unknown choice 'Beat'; choose from Partner"):
         played(GOSSIP, "ask p1 Tell", "choose p1 Beat")
 
@@ -106,7 +106,7 @@ def started(rounds: int = 2) -> World:
 
 @pytest.mark.parametrize("faults", [Faults(timers=0), Faults(crashes=1, recoveries=1)])
 def test_a_search_tries_every_side_and_spends_no_timers(faults: Faults) -> None:
-    """The numbers are those of the plain search, which knows `core.step` alone."""
+    """The counts come from the reference search, which uses only `core.step`."""
     world = started()
     found, plain = run(world, FILE.properties, faults, exact=True), explore(world, (), faults)
     assert found.complete and (found.states, found.transitions) == (plain.worlds, plain.transitions)
@@ -128,7 +128,7 @@ def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
     )
 
 
-def test_coins_do_not_fall_badly_for_ever() -> None:
+def test_coins_do_not_cause_a_livelock() -> None:
     assert livelock(started(100), FILE.property("decided"), Bounds(seconds=0.3)) is None
     unlucky = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p1 Coin side=1")
     unlucky.say("choose p2 Coin side=0")
@@ -169,7 +169,7 @@ class Above(Role):
         self.request("below", Go())
 
 
-def test_layers_choose_each_for_itself() -> None:
+def test_each_layer_has_its_own_choices() -> None:
     world = step(begin([Above("p", below=Below("p"))], Model()), Ask("p", Go()))
     assert len(list(enabled(world))) == 4
     world = step(world, next(a for a in enabled(world) if isinstance(a, Fire) and a.timer.path))
@@ -195,16 +195,14 @@ class Nothing(Below):
 @pytest.mark.parametrize(
     ("role", "why"), [(Hasty, "one choice at a time"), (Nothing, "at least one option")]
 )
-def test_a_choice_that_makes_no_sense_is_an_error_of_the_protocol(
-    role: type[Below], why: str
-) -> None:
+def test_an_invalid_choice_is_an_error_of_the_protocol(role: type[Below], why: str) -> None:
     nodes: Nodes = [role("p")]
     with pytest.raises(HandlerFailed, match=why):
         step(begin(nodes, Model()), Ask("p", Go()))
 
 
 @pytest.mark.parametrize("timing", ["rounds", "timed"])
-def test_neither_rounds_nor_time_go_on_before_a_choice_is_made(timing: str) -> None:
+def test_a_pending_choice_blocks_rounds_and_time(timing: str) -> None:
     world = step(begin([Below("p")], Model(timing=timing)), Ask("p", Go()))  # type: ignore[arg-type]
     with pytest.raises(NotEnabled, match="p has to choose first"):
         step(world, Tick() if timing == "rounds" else Elapse(Instant(1)))
@@ -230,7 +228,7 @@ class Oldest(Role):
         self.output(Chosen(1))
 
 
-def test_roles_may_have_a_field_or_a_handler_of_that_name() -> None:
+def test_roles_may_have_a_field_or_a_handler_named_choose() -> None:
     for node in (Older("p", 1), Oldest("p")):
         [done] = perform(begin([node], Model()), Ask("p", Go())).node_steps
         assert list(done.effects) == [Emit(Chosen(1))]

@@ -37,7 +37,7 @@ def test_a_forgery_may_hold_records() -> None:
         ("(Entry(1, SET, x),)", "unknown slot 'Entry'; choose from Slot"),
     ],
 )
-def test_what_does_not_fit_is_refused_with_the_reason(typed: str, why: str) -> None:
+def test_a_mistyped_value_is_refused_with_the_reason(typed: str, why: str) -> None:
     with pytest.raises(BadInput, match=why):
         played(ENTRIES, f"forge Append a>b log={typed}")
 
@@ -57,7 +57,7 @@ def workload(nodes: Nodes) -> list[Ask]: return []
 """
 
 
-def test_a_class_that_nobody_can_look_into_is_named_with_its_line(tmp_path: Path) -> None:
+def test_an_opaque_class_is_named_with_its_line(tmp_path: Path) -> None:
     file = tmp_path / "opaque.py"
     file.write_text(OPAQUE)
     with pytest.warns(UserWarning, match="make it a Record") as warned:

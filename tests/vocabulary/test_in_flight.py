@@ -1,4 +1,4 @@
-"""Facts about properties that look at messages on their way."""
+"""Tests of properties that read messages in flight."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CONSERVED = FILE.property("conserved")
 
 
 def begun() -> World:
-    """With all that the workload asks on its way: two equal transfers, and one the other way."""
+    """Return the world after the workload: two equal transfers and an opposite one in flight."""
     nodes = FILE.setup({})
     world = begin(nodes, FILE.model(nodes), CONSERVED.sees)
     for pid, asked in FILE.workload(nodes):
@@ -28,7 +28,7 @@ def begun() -> World:
     return world
 
 
-def test_each_copy_is_told_with_sender_and_receiver() -> None:
+def test_each_copy_is_listed_with_sender_and_receiver() -> None:
     found = begun().in_flight(CONSERVED.sees[0])
     assert [(src, dst, m.amount) for src, dst, m in found] == [
         ("b1", "b2", 3), ("b1", "b2", 3), ("b2", "b1", 5),
@@ -36,7 +36,7 @@ def test_each_copy_is_told_with_sender_and_receiver() -> None:
 
 
 @pytest.mark.parametrize("faults", [Faults(), Faults(drops=1), Faults(duplicates=1)])
-def test_a_search_sees_them_as_the_core_does(faults: Faults) -> None:
+def test_a_search_sees_the_same_messages_as_the_core(faults: Faults) -> None:
     fails = bool(faults.drops or faults.duplicates)
     for fast in (False, True):
         found = run(begun(), [CONSERVED], faults, fast=fast)
@@ -47,7 +47,7 @@ def test_a_search_sees_them_as_the_core_does(faults: Faults) -> None:
         assert found.complete and found.states == plain.worlds == 6
 
 
-def test_a_run_judges_it_after_every_step() -> None:
+def test_a_session_checks_the_property_after_every_step() -> None:
     run = played(PLACE, "ask b1 Send to=b2 amount=3")
     assert run.state.broken == ()
     for line in ("drop m1", "duplicate m1", "edit m1 amount=4"):
@@ -58,7 +58,7 @@ def test_a_run_judges_it_after_every_step() -> None:
     assert run.state.broken == ()
 
 
-def test_what_can_not_be_counted_is_refused() -> None:
+def test_unbounded_duplicates_are_refused() -> None:
     with pytest.raises(SearchError, match="duplicates need a bound"):
         run(begun(), [CONSERVED], copies=True)
     moved = between(sees=[CONSERVED.sees[0]])(lambda before, after: True)

@@ -43,7 +43,7 @@ def greeted(names: tuple[str, ...]) -> Session:
 
 
 @named
-def test_what_is_offered_can_be_done(names: tuple[str, ...]) -> None:
+def test_every_offered_command_can_be_executed(names: tuple[str, ...]) -> None:
     run = greeted(names)
     here = run.state.step
     begun = chain.from_iterable(templates(run, f"{verb} ") for verb in FAULTS)

@@ -1,4 +1,4 @@
-"""Facts about clients that do one thing after the other."""
+"""Tests of clients that issue their inputs in sequence."""
 
 from __future__ import annotations
 
@@ -46,12 +46,12 @@ def test_a_program_is_a_line_of_the_notation() -> None:
         played(PLACE, "ask c1 Read then Reed")
 
 
-def test_who_crashes_goes_on_with_what_comes_next() -> None:
+def test_a_crashed_client_continues_with_its_next_input() -> None:
     run = played(PLACE, PROGRAM, "crash c1", "recover c1", "step")
     assert script(run)[-1] == "ask c1 Read"
 
 
-def test_a_workload_is_carried_out_to_its_end_on_every_schedule() -> None:
+def test_a_workload_runs_to_its_end_on_every_schedule() -> None:
     for policy in ("fifo", "random"):
         for seed in range(5):
             [outcome] = simulate(Plan(FILE, policy=policy), seed=seed).outcomes  # type: ignore[arg-type]
@@ -72,13 +72,13 @@ READ_READ = client("c2", Read(), Read())
 
 
 @pytest.mark.parametrize("faults", [Faults(), Faults(crashes=1, recoveries=1)])
-def test_a_search_carries_programs_out_as_the_core_does(faults: Faults) -> None:
+def test_a_search_runs_programs_as_the_core_does(faults: Faults) -> None:
     world = begun(WRITE_READ, READ_READ)
     found, plain = run(world, (), faults, exact=True), explore(world, (), faults)
     assert found.complete and (found.states, found.transitions) == (plain.worlds, plain.transitions)
 
 
-def test_a_busy_client_is_asked_nothing_which_saves_most_states() -> None:
+def test_a_busy_client_gets_no_input_which_saves_most_states() -> None:
     world = begun()
     one_by_one = search(world, asks=[("c1", Write("A"), Read()), ("c2", Read(), Read())])
     at_any_time = [("c1", Write("A")), ("c1", Read()), ("c2", Read()), ("c2", Read())]
@@ -100,7 +100,7 @@ def test_other_clients_may_be_interchanged() -> None:
         run(world, symmetry="client")
 
 
-def test_a_pane_shows_what_a_client_is_still_to_be_asked() -> None:
+def test_a_pane_shows_a_clients_remaining_inputs() -> None:
     run = played(PLACE, PROGRAM)
     start, now = run.history.at(0), run.state
     assert [node_view(pid, start, now).queued for pid in ("c1", "c2")] == ["Read", ""]

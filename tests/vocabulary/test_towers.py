@@ -1,4 +1,4 @@
-"""Facts about layers that carry others, and about many layers of one name."""
+"""Tests of transport layers, and of layers with many instances."""
 
 from __future__ import annotations
 
@@ -45,13 +45,13 @@ def values(session: Session, pid: str) -> dict[str, object]:
 # ---- a transport below another protocol
 
 
-def test_what_a_transport_carries_arrives_in_order_over_any_links() -> None:
+def test_a_transport_delivers_in_order_over_any_links() -> None:
     faults = Faults(drops=1, duplicates=1, timers=1)
     found = run(started(CARRIED), load(CARRIED).properties, faults)
     assert found.complete and found.violation is None
 
 
-def test_what_is_carried_arrives_though_a_third_of_all_packets_are_lost() -> None:
+def test_a_transport_delivers_although_a_third_of_all_packets_are_lost() -> None:
     outcomes = simulate(Plan(load(CARRIED), policy="random", odds=Odds(loss=0.3)), runs=10).outcomes
     assert {outcome.verdicts["spelt"] for outcome in outcomes} == {"reached"}
 
@@ -69,28 +69,28 @@ def test_a_carrier_must_be_a_layer_too() -> None:
             app: Role = layer(over="net")
 
 
-# ---- many layers of one name
+# ---- layers with many instances
 
 
-def test_a_layer_begins_when_it_is_asked_or_hears_something() -> None:
+def test_a_layer_starts_on_its_first_request_or_message() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "deliver Read p1>p2")
     slots = {pid: list(node.slots) for pid, node in session.world.nodes.items()}  # type: ignore[attr-defined]
     assert slots == {"p1": [3], "p2": [3], "p3": []}
 
 
-def test_a_handler_hears_which_layer_speaks() -> None:
+def test_a_handler_receives_the_key_of_the_instance() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "ask p2 Append slot=1 value=b")
     session.say("run fifo 100")
     assert values(session, "p3")["log"] == {3: "a", 1: "b"}
 
 
-def test_where_the_function_gives_none_there_is_no_layer() -> None:
+def test_a_factory_that_returns_none_creates_no_layer() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a")
     with pytest.raises(BadInput, match=r"Replica has no layer slots\.10"):
         session.say("ask p1 Append slot=10 value=a")
 
 
-def test_a_crash_leaves_what_each_of_them_has_on_its_disk() -> None:
+def test_a_crash_keeps_the_disk_of_each_instance() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "deliver Read p1>p2")
     before = values(session, "p2")["slots.3.read_ballot"]
     for line in ("crash p2", "recover p2"):
@@ -113,7 +113,7 @@ def test_a_saved_run_of_a_tower_plays_again() -> None:
     assert str(again.world.nodes) == str(session.world.nodes)
 
 
-def test_histories_see_what_passes_between_layers_and_who_crashed() -> None:
+def test_histories_record_events_between_layers_and_crashes() -> None:
     session = played(SLOTS, "ask p1 Append slot=3 value=a", "crash p3", "run fifo 100")
     told = session.world.told(trace(Propose, Decided, Crashed, of="slots"))
     assert told == (
@@ -170,7 +170,7 @@ def test_messages_for_several_layers_are_told_apart_and_in_a_fixed_order() -> No
     assert [e.path[1] for e in run.world.network.heads() if e.dst == "p2"] == [3, 4]
 
 
-def test_a_message_for_a_layer_that_there_is_not_is_ignored() -> None:
+def test_a_message_for_a_missing_layer_is_ignored() -> None:
     run = session(SLOTS)
     strange = Envelope("p1", "p2", synod_ofcons.Read(1), path=("slots", 99))
     world = step(step(run.world, Forge(strange)), Deliver(strange))
@@ -209,7 +209,7 @@ class Rack(Role):
             self.request("cells", n, Open(n))
 
 
-def test_the_timers_of_a_layer_that_was_given_up_wake_nobody() -> None:
+def test_the_timers_of_a_discarded_layer_are_ignored() -> None:
     world = step(begin([Rack("p", Cell("p"))]), Ask("p", Open(1)))
     [(_, timer)] = world.timers
     assert step(world, Fire("p", timer)).nodes["p"].cells[1].fired == 1  # type: ignore[attr-defined]
