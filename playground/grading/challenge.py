@@ -236,7 +236,7 @@ class Task:
 
 def _begun(file: ScenarioFile, script: bool = True) -> Session:
     """Return a new session of the challenge, after its script or before it."""
-    playback = Playback(file)
+    playback = Playback(file, again=False)
     for _ in playback.play(None if script else 0):
         pass
     return playback.session

@@ -66,13 +66,15 @@ class Playback:
     undone script steps are played again.
     """
 
-    def __init__(self, file: ScenarioFile, seed: int | None = None) -> None:
+    def __init__(self, file: ScenarioFile, seed: int | None = None, again: bool = True) -> None:
+        """Without `again`, an unchanged protocol file is not imported anew, so that this session's
+        worlds can be compared with those of an earlier one."""
         self.file = file
         self.scenario: Scenario = file.scenario
         self._seed = seed
         self._marks: list[_Mark] = []
         try:
-            protocol = catalog.load(self.scenario.protocol, file.path.parent)
+            protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
         except BadInput as error:
             raise error.at(file.place("protocol")) from None
         try:

@@ -92,7 +92,7 @@ class Divergence:
     def _scripted(self) -> World:
         """Replay the script alone up to the current step."""
         if self._replay is None:
-            self._replay = Playback(self._playback.file)
+            self._replay = Playback(self._playback.file, again=False)
         while len(self._replayed) < self._playback.done:
             self._replay.skip()
             self._replayed.append(self._replay.session.world)
