@@ -14,7 +14,14 @@ from warnings import warn_explicit
 
 from playground.catalog import comparisons, courses, scenarios
 from playground.catalog.arguments import setup_argument
-from playground.catalog.modules import calling, from_file, from_package, imported, sibling
+from playground.catalog.modules import (
+    calling,
+    from_file,
+    from_package,
+    imported,
+    is_confined,
+    sibling,
+)
 from playground.catalog.program_names import is_program
 from playground.catalog.protocol_index import first_line as first_line
 from playground.catalog.protocol_index import names as names
@@ -338,6 +345,8 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
     anew.
     """
     if is_program(name):
+        if is_confined():  # before anything reveals whether its path exists
+            raise BadInput("a session in a browser never starts a program")
         from playground.catalog.program_file import load_program  # no other command waits for it
 
         return load_program(name, folder)

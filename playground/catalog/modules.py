@@ -45,6 +45,10 @@ def confine_to(folder: Path) -> None:
     _confinement.append(folder.resolve())
 
 
+def is_confined() -> bool:
+    return bool(_confinement)
+
+
 def imported(name: str) -> ModuleType:
     """Import a bundled protocol, even if the user has a module or package called `protocols`."""
     family = name.rpartition(".")[0]

@@ -41,6 +41,7 @@ COMMANDS = {
         "lincheck:command", "Check whether a recorded history is linearizable."
     ),
     "serve": CommandEntry("serve:command", "Open the screen in a browser on this machine."),
+    "site": CommandEntry("site:command", "Write a static web site that runs the playground."),
     "check": CommandEntry(
         "check:command", "Validate scenarios, comparisons and courses without playing them."
     ),

@@ -14,6 +14,7 @@ from textual.app import ComposeResult
 from textual.screen import Screen
 
 from playground.catalog import course, scenario, scenarios
+from playground.consent import NotAllowed
 from playground.journal.journal import Journal, Tail
 from playground.lecture import place as lecture_place
 from playground.lecture.place import LecturePlace, Look
@@ -170,6 +171,8 @@ class Audience(Screen[None]):
                 await self.app.push_screen(_watched(here))
             elif not shown.follow(here):
                 await self.app.switch_screen(_watched(here))
+        except NotAllowed:
+            await self._wait("This part of the lecture runs a program, and can't be followed.")
         except BadInput as error:  # its place would give away the lecturer's folders
             await self._wait(f"This part of the lecture can't be followed: {error.sentence}")
 

@@ -1,0 +1,39 @@
+"""playground site: the app as a static web site"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from playground.cli import names
+from playground.cli.out import say
+from playground.text.shell import quote
+
+
+def command(
+    folder: Annotated[str, typer.Argument(metavar="DIR", help="Where to write the site.")],
+    files: Annotated[
+        list[str] | None,
+        typer.Argument(
+            metavar="[FILE]...",
+            help="Your scenarios, courses, challenges and protocols, to publish as well.",
+            autocompletion=names.file,
+        ),
+    ] = None,
+) -> None:
+    """Write a web site that runs the playground in its visitors' browsers.
+
+    Any static host can serve the folder, under any path. Building needs Node.js with npm, and pip;
+    what they fetch is cached.
+    """
+    from playground.web.shared import collect
+    from playground.web.site.build import build
+
+    shared = collect(files or [])
+    size = build(Path(folder), shared, lambda step: print(step, flush=True))
+    say(f"Wrote {folder} ({size / 1e6:.1f} MB).")
+    if shared.files:
+        say(f"It publishes {', '.join(shared.files)}, with any notes and answers in them.")
+    say(f"To try it: python -m http.server --bind 127.0.0.1 --directory {quote(folder)}")

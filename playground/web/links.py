@@ -1,0 +1,105 @@
+"""Links to a scenario or a run.  A link holds names and lines of the notation, never code."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from base64 import urlsafe_b64decode, urlsafe_b64encode
+from dataclasses import dataclass, fields, replace
+from typing import Any
+from urllib.parse import parse_qsl, urlencode
+
+from playground.text.errors import BadInput, nearest
+
+MAX_COMMANDS = 2000
+MAX_LENGTH = 200_000
+"""Characters of a link's parameters, after decompression."""
+
+MAX_READABLE = 400
+"""A longer link has its commands compressed, since mail and chat programs cut long links."""
+
+
+@dataclass(frozen=True)
+class Link:
+    """The parameters of a link.
+
+    open     a scenario, protocol, comparison or course; "" for the menu
+    part     of a course, counted from 1
+    until    the step of the script; for a protocol, 0 leaves out its workload
+    set      NAME=VALUE: sizes and options of a protocol
+    model    NAME=JSON: assumptions that differ from the protocol's
+    do       commands to run afterwards; in a comparison, "next" is a step of the script
+    lecture  1 opens it as a lecture
+    """
+
+    open: str = ""
+    part: int | None = None
+    until: int | None = None
+    set: tuple[str, ...] = ()
+    model: tuple[str, ...] = ()
+    do: tuple[str, ...] = ()
+    lecture: int | None = None
+
+    def suffix(self) -> str:
+        """Return what follows the address of the page."""
+        if len(whole := self.query()) <= MAX_READABLE or not self.do:
+            return f"?{whole}" if whole else ""
+        # Web servers limit the length of a query, but never see a fragment.
+        packed = urlsafe_b64encode(zlib.compress(Link(do=self.do).query().encode(), 9))
+        return f"?{replace(self, do=()).query()}#run={packed.decode().rstrip('=')}"
+
+    def query(self) -> str:
+        given = {key: value for key in KEYS if (value := getattr(self, key)) not in ("", None)}
+        return urlencode(given, doseq=True, safe="/")
+
+
+KEYS = tuple(field.name for field in fields(Link))
+_NUMBERS = ("part", "until", "lecture")
+_LISTS = ("set", "model", "do")
+
+
+def parse(suffix: str) -> Link:
+    """Read the query and the fragment of an address.  Raises BadInput."""
+    found: dict[str, Any] = {}
+    for key, value in _pairs(suffix):
+        if key in _LISTS:
+            found.setdefault(key, []).append(value)
+        elif key in found:
+            raise BadInput(f"{key} is given twice")
+        elif key in _NUMBERS:
+            if not re.fullmatch("[0-9]{1,6}", value):
+                raise BadInput(f"{key} must be a whole number, not {value[:20]!r}")
+            found[key] = int(value)
+        elif key == "open":
+            found[key] = value.strip()
+        elif near := nearest(key[:20].lower(), KEYS):  # mail programs add keys of their own
+            raise BadInput(f"unknown parameter {key[:20]!r}; did you mean {near}?")
+    if len(found.get("do", ())) > MAX_COMMANDS:
+        raise BadInput(f"a link may hold at most {MAX_COMMANDS:,} commands")
+    if found and not found.get("open"):
+        raise BadInput("it does not say what to open; add one such as open=px_duel")
+    return Link(**found | {key: tuple(found.get(key, ())) for key in _LISTS})
+
+
+def _pairs(suffix: str) -> list[tuple[str, str]]:
+    if len(suffix) > MAX_LENGTH:
+        raise BadInput("it is too long")
+    pairs = []
+    for key, value in parse_qsl(suffix.removeprefix("?").replace("#", "&"), keep_blank_values=True):
+        pairs += parse_qsl(_unpacked(value)) if key == "run" else [(key, value)]
+        if len(pairs) > 2 * MAX_COMMANDS:
+            raise BadInput("it is too long")
+    return pairs
+
+
+def _unpacked(packed: str) -> str:
+    inflater = zlib.decompressobj()
+    try:
+        text = inflater.decompress(urlsafe_b64decode(f"{packed}=="), MAX_LENGTH).decode()
+    except (ValueError, zlib.error):
+        raise BadInput("its run is damaged; ask for the link again") from None
+    if inflater.unconsumed_tail:
+        raise BadInput("it is too long")
+    if not inflater.eof:
+        raise BadInput("its end is missing; copy the whole link")
+    return text

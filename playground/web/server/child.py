@@ -1,0 +1,85 @@
+"""A process that runs the app for the server.  They exchange lines of JSON: `[kind, value]`."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import sys
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager, suppress
+from pathlib import Path
+from subprocess import PIPE
+from typing import Any
+
+COMMAND = "import sys; sys.path[:] = sys.argv[1:]; import playground.web.server.main as m; m.main()"
+TERMINAL = {"TERM": "xterm-256color", "COLORTERM": "truecolor"}
+
+MAX_LINE = 2**26
+START, GRACE = 120.0, 3.0
+"""Seconds that a child has for its first message, and to exit before it is killed."""
+
+
+class Failed(Exception):
+    """The app has ended or never started.  The details are for the server's owner."""
+
+
+class Child:
+    def __init__(self, process: asyncio.subprocess.Process) -> None:
+        assert process.stdin is not None and process.stdout is not None
+        self._process, self._input, self._output = process, process.stdin, process.stdout
+
+    async def send(self, kind: str, value: Any) -> None:
+        with suppress(OSError):  # `messages` reports that it has ended
+            self._input.write(json.dumps([kind, value]).encode() + b"\n")
+            await self._input.drain()
+
+    async def messages(self) -> AsyncIterator[tuple[str, Any]]:
+        """Yield what the app sends.  Raises Failed, since it never ends by itself."""
+        try:
+            line = await asyncio.wait_for(self._output.readline(), START)
+            while line.endswith(b"\n"):
+                kind, value = json.loads(line)
+                if kind == "ended":
+                    raise Failed(value)
+                yield kind, value
+                line = await self._output.readline()
+        except TimeoutError:
+            raise Failed(f"it showed nothing within {START:.0f} seconds") from None
+        except ValueError as error:
+            raise Failed(f"its output can't be read: {error}") from None
+        raise Failed(f"its process ended with status {await self._process.wait()}")
+
+    async def stop(self) -> None:
+        self._input.close()
+        try:
+            await asyncio.wait_for(self._process.communicate(), GRACE)
+        except (TimeoutError, RuntimeError):
+            with suppress(ProcessLookupError):
+                self._process.kill()
+            await self._process.wait()
+
+
+@asynccontextmanager
+async def running(
+    role: str, start: Any, folder: Path | None = None, environment: Mapping[str, str] = {}
+) -> AsyncIterator[Child]:
+    """Run a child as a "visitor" or as the "audience".  Raises Failed."""
+    try:
+        process = await asyncio.create_subprocess_exec(
+            *(sys.executable, "-c", COMMAND, *(str(Path(entry).absolute()) for entry in sys.path)),
+            stdin=PIPE,
+            stdout=PIPE,
+            cwd=folder,
+            env={**os.environ, **TERMINAL, **environment},
+            limit=MAX_LINE,
+            start_new_session=True,  # ctrl+c is for the server, which then ends its children
+        )
+    except OSError as error:
+        raise Failed(f"its process can't be started: {error}") from None
+    child = Child(process)
+    try:
+        await child.send(role, start)
+        yield child
+    finally:
+        await child.stop()

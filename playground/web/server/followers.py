@@ -1,0 +1,92 @@
+"""Shows the lecture to any number of viewers, from one rendering for each of two sizes."""
+
+from __future__ import annotations
+
+import asyncio
+from itertools import zip_longest
+
+from playground.web.server.child import Failed, running
+from playground.web.server.viewer import Viewer, until_first
+
+WIDE, NARROW = (120, 34), (80, 24)
+"""The sizes in which the lecture is rendered.  The page scales one of them to its window."""
+
+CLEAR = b"\x1b[?25l\x1b[?7l\x1b[0m\x1b[2J"
+
+
+class Broadcast:
+    """The latest frame of one size.  A slow viewer skips frames, and so delays nobody."""
+
+    def __init__(self, width: int, height: int) -> None:
+        self._rows: list[str] = []
+        self._number = 0
+        self._whole = self._difference = b""
+        self._changed = asyncio.Event()
+        self.rendering = asyncio.create_task(self._render(width, height))
+        self._failure: Failed | None = None
+
+    async def _render(self, width: int, height: int) -> None:
+        try:
+            async with running(
+                "audience", {"arrival": {"width": width, "height": height}}
+            ) as child:
+                async for _, rows in child.messages():
+                    if rows != self._rows:
+                        self._publish(rows)
+        except Failed as failure:
+            self._failure = failure
+            self._changed.set()
+
+    def _publish(self, rows: list[str]) -> None:
+        self._whole, self._difference = CLEAR + _drawn(rows, []), _drawn(rows, self._rows)
+        self._rows = rows
+        self._number += 1
+        changed, self._changed = self._changed, asyncio.Event()
+        changed.set()
+
+    async def show(self, viewer: Viewer) -> None:
+        """Keep the viewer up to date.  Raises Failed."""
+        seen = 0
+        while self._failure is None:
+            if seen == self._number:
+                await self._changed.wait()
+                continue
+            data = self._difference if seen and seen + 1 == self._number else self._whole
+            seen = self._number
+            await viewer.socket.send_bytes(data)
+        raise self._failure
+
+
+def _drawn(rows: list[str], before: list[str]) -> bytes:
+    """Return the output that turns one frame into the next."""
+    pairs = enumerate(zip_longest(rows, before[: len(rows)]), 1)
+    changed = (f"\x1b[{number};1H{row}" for number, (row, old) in pairs if row != old)
+    return "".join(changed).encode(errors="replace")
+
+
+class Followers:
+    def __init__(self) -> None:
+        self._broadcasts: dict[tuple[int, int], Broadcast] = {}
+
+    async def serve(self, viewer: Viewer) -> None:
+        """Return when the viewer has left.  Raises Failed."""
+
+        async def until_resized() -> None:
+            async for kind, _ in viewer.messages():  # nothing else reaches the lecture
+                if kind == "resize":
+                    return
+
+        while not viewer.socket.closed:
+            await until_first(until_resized(), self._broadcast(viewer).show(viewer))
+
+    def _broadcast(self, viewer: Viewer) -> Broadcast:
+        size = WIDE if viewer.width >= WIDE[0] and viewer.height >= WIDE[1] else NARROW
+        if size not in self._broadcasts or self._broadcasts[size].rendering.done():
+            self._broadcasts[size] = Broadcast(*size)
+        return self._broadcasts[size]
+
+    async def close(self) -> None:
+        tasks = [broadcast.rendering for broadcast in self._broadcasts.values()]
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)

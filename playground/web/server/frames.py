@@ -1,0 +1,45 @@
+"""Renders the lecture as whole frames, so that a follower can join or catch up at any time."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from playground.config import Config
+from playground.tui.app import Playground
+from playground.tui.screens.audience import Audience
+from playground.web.visitor.app import STYLES
+from playground.web.visitor.driver import PageDriver
+from playground.web.visitor.page import Page
+
+SETTLE = 0.04
+"""Seconds for which changes are gathered into one frame."""
+
+
+class FrameApp(Playground):
+    """Sends the rows of the screen in place of Textual's partial updates."""
+
+    CSS_PATH = STYLES
+
+    def __init__(self, page: Page, config: Config) -> None:
+        super().__init__(config=config, first=Audience)
+        silent = Page(lambda *_: None, page.arrival)
+        self.driver_class = partial(PageDriver, silent)  # type: ignore[assignment]
+        self._page = page
+        self._due = False
+
+    def _display(self, *_: object) -> None:
+        if not self._due and self._loop is not None:
+            self._due = True
+            self._loop.call_later(SETTLE, self.call_later, self._send_frame)
+
+    def _send_frame(self) -> None:
+        self._due = False
+        strips = self.screen._compositor.render_strips()
+        self._page.send("frame", [strip.render(self.console) for strip in strips])
+
+
+async def show_lecture(page: Page, config: Config) -> None:
+    app = FrameApp(page, config)
+    await app.run_async()
+    if app._exception is not None:
+        raise app._exception

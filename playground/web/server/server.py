@@ -1,0 +1,155 @@
+"""The routes of the server: the page, its files, its WebSocket and its downloads."""
+
+from __future__ import annotations
+
+import asyncio
+import errno
+import html
+import json
+import os
+import signal
+from collections.abc import Callable
+from contextlib import suppress
+from importlib.resources import files
+from pathlib import Path
+from string import Template
+from urllib.parse import quote
+
+from aiohttp import WSCloseCode, web
+
+from playground.text.errors import BadInput
+from playground.web.server.access import Address
+from playground.web.server.child import Failed
+from playground.web.server.followers import NARROW, WIDE, Followers
+from playground.web.server.viewer import Viewer
+from playground.web.server.visitors import Visitors
+
+STATIC = Path(__file__).parents[1] / "static"
+
+HEARTBEAT = 30.0
+"""Seconds between pings, which keep proxies from closing a socket and free the place of a viewer
+that has vanished."""
+
+MAX_MESSAGE = 2**20
+MAX_REQUEST_LINE = 2**16
+"""A link is part of the request for a socket."""
+
+MAX_REPORTS = 100
+
+
+class Server:
+    def __init__(
+        self,
+        address: Address,
+        viewers: Visitors | Followers,
+        limit: int,
+        title: str,
+        report: Callable[[str], None],
+    ) -> None:
+        """At most `limit` browsers are served.  `report` tells the owner what goes wrong."""
+        self._address, self._viewers, self._limit = address, viewers, limit
+        self._title, self._report = title, report
+        self._present: set[Viewer] = set()
+        self._reported: set[str] = set()
+
+    def application(self) -> web.Application:
+        app = web.Application(handler_args={"max_line_size": MAX_REQUEST_LINE})
+        terminal = str(files("textual_serve") / "static")
+        # A proxy may or may not remove its path, and the page uses relative addresses only.
+        for prefix in dict.fromkeys((self._address.prefix, "")):
+            app.router.add_get(f"{prefix}/", self._page)
+            app.router.add_get(f"{prefix}/ws", self._socket)
+            app.router.add_get(f"{prefix}/download/{{key}}", self._download)
+            app.router.add_static(f"{prefix}/static", terminal)
+            app.router.add_static(f"{prefix}/page", STATIC)
+            if prefix:
+                app.router.add_get(prefix, self._page)
+        app.on_shutdown.append(self._shut_down)
+        return app
+
+    async def run(self, ready: Callable[[], None]) -> None:
+        """Serve until the process is interrupted or terminated.  Raises BadInput."""
+        runner = web.AppRunner(self.application(), access_log=None, shutdown_timeout=5)
+        await runner.setup()
+        stop, (host, port) = asyncio.Event(), (self._address.host, self._address.port)
+        for name in ("SIGINT", "SIGTERM", "SIGHUP"):
+            with suppress(NotImplementedError, AttributeError):  # Windows
+                asyncio.get_running_loop().add_signal_handler(getattr(signal, name), stop.set)
+        try:
+            try:  # asyncio would restrict "::" to IPv6
+                await web.TCPSite(runner, None if host == "::" else host or None, port).start()
+            except (OSError, UnicodeError) as error:
+                raise BadInput(f"port {port} of {host} can't be used: {_reason(error)}") from None
+            ready()
+            await stop.wait()
+        finally:
+            await runner.cleanup()
+
+    async def _page(self, _: web.Request) -> web.Response:
+        sizes = [WIDE, NARROW] if isinstance(self._viewers, Followers) else None
+        page = Template((STATIC / "served.html").read_text(encoding="utf-8"))
+        text = page.substitute(title=html.escape(self._title), sizes=json.dumps(sizes))
+        return web.Response(text=text, content_type="text/html")
+
+    async def _socket(self, request: web.Request) -> web.WebSocketResponse:
+        origin = request.headers.get("Origin", "")
+        if not self._address.admits(origin, request.host):
+            advice = "if that is this server, pass its address as --public-url"
+            self._report_once(f"refused a page from {origin[:100] or 'nowhere'}; {advice}")
+            raise web.HTTPForbidden(text=f"This page may not connect; {advice}.")
+        # Compressing the same frame for each follower would cost more than rendering it.
+        compress = isinstance(self._viewers, Visitors)
+        socket = web.WebSocketResponse(
+            heartbeat=HEARTBEAT, compress=compress, max_msg_size=MAX_MESSAGE, timeout=2
+        )
+        await socket.prepare(request)
+        viewer = Viewer(socket, request.query)
+        if sum(not other.socket.closed for other in self._present) >= self._limit:
+            self._report_once(f"refused a viewer beyond {self._limit}; --viewers raises the limit")
+            full = f"This server is full: its limit of viewers is {self._limit}."
+            await viewer.end(full, WSCloseCode.TRY_AGAIN_LATER)
+            return socket
+        self._present.add(viewer)
+        try:
+            await self._viewers.serve(viewer)
+        except ConnectionError:
+            pass
+        except Failed as failure:
+            self._report_once(f"the app of a viewer has ended: {failure}")
+            told = "The app has ended unexpectedly. The terminal of the server says why."
+            await viewer.end(told, WSCloseCode.INTERNAL_ERROR)
+        finally:
+            self._present.remove(viewer)
+        return socket
+
+    async def _download(self, request: web.Request) -> web.Response:
+        waiting = self._viewers.downloads if isinstance(self._viewers, Visitors) else {}
+        if request.match_info["key"] not in waiting:
+            raise web.HTTPNotFound(text="This download has expired; save the run again.")
+        name, text = waiting[request.match_info["key"]]
+        headers = {"Content-Disposition": f"attachment; filename*=UTF-8''{quote(name)}"}
+        body = text.encode(errors="replace")
+        return web.Response(body=body, headers=headers, content_type="application/octet-stream")
+
+    async def _shut_down(self, _: web.Application) -> None:
+        stopped = "The server has been stopped."
+        await asyncio.gather(*(each.end(stopped, WSCloseCode.GOING_AWAY) for each in self._present))
+        if isinstance(self._viewers, Followers):
+            await self._viewers.close()
+
+    def _report_once(self, sentence: str) -> None:
+        """A whole class may run into the same thing."""
+        if sentence not in self._reported:
+            if len(self._reported) >= MAX_REPORTS:
+                self._reported.clear()
+            self._reported.add(sentence)
+            self._report(sentence)
+
+
+def _reason(error: OSError | UnicodeError) -> str:
+    number = getattr(error, "errno", None)
+    if number == errno.EADDRINUSE:
+        return "it is in use; choose another with --port"
+    if isinstance(error, UnicodeError) or number in (None, errno.EADDRNOTAVAIL) or number < 0:
+        return "that is not a name or an address of this machine"
+    return os.strerror(number).lower()

@@ -1,0 +1,158 @@
+"""The lecturer's own files that visitors get, with the files that they need."""
+
+from __future__ import annotations
+
+import ast
+import os
+import tomllib
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from playground import config
+from playground.catalog import catalog, comparisons, course, courses, scenario, scenarios
+from playground.grading.challenge import Task
+from playground.scripts.playback import Playback
+from playground.session.session import Session
+from playground.side_by_side.compare import SideBySide
+from playground.text.encodings import text_of
+from playground.text.errors import BadInput
+
+SUFFIXES = (".toml", ".py")
+SIBLINGS = ("_wrong", "_traitor")
+NAMING = ("protocol", "setup", "play", "beside")
+"""The keys of a TOML file whose values may name other files."""
+
+
+@dataclass(frozen=True)
+class Shared:
+    """`files` by their path in a visitor's folder; `listed` are those that the menu shows."""
+
+    listed: tuple[str, ...] = ()
+    files: dict[str, Path] = field(default_factory=dict)
+
+    def copy_to(self, folder: Path) -> None:
+        for name, source in self.files.items():
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_bytes(source.read_bytes())
+
+
+def collect(names: Sequence[str]) -> Shared:
+    """Check the named files, and add those that they name or import.  Raises BadInput."""
+    given = list(dict.fromkeys(map(_file, names)))
+    # `*.py` also matches known bugs, traitors and helper modules, which are no protocols.
+    needed = {other for path in given for other in _needs(path)}
+    listed = [path for path in given if path not in needed or not _is_helper(path)]
+    for path in listed:
+        check(str(path))
+    found, waiting = dict.fromkeys(given), list(given)
+    while waiting:
+        new = [other for other in _needs(waiting.pop()) if other not in found]
+        found |= dict.fromkeys(new)
+        waiting += new
+    if not found:
+        return Shared()
+    try:
+        root = os.path.commonpath([path.parent for path in found])
+    except ValueError:
+        raise BadInput("the files are on different drives; put them into one folder") from None
+    inside = {path: path.relative_to(root).as_posix() for path in found}
+    return Shared(tuple(inside[path] for path in listed), {n: p for p, n in inside.items()})
+
+
+def check(name: str) -> None:
+    """Raise BadInput unless this name or file opens."""
+    if comparisons.exists(name):
+        SideBySide(comparisons.find(name))
+    elif courses.exists(name):
+        file = course.load(courses.find(name))
+        for number in range(len(file.course.part)):
+            if script := file.script(number):
+                check(str(script))
+    elif scenarios.exists(name):
+        playback = Playback(scenario.load(scenarios.find(name)))
+        while playback.done < playback.scenario.start:
+            playback.skip()
+        if playback.scenario.challenge is not None:
+            Task(playback.file)
+    else:
+        Session(catalog.load(name).whole())
+
+
+def check_settings() -> None:
+    """Raise BadInput for a config file or theme with which no visitor's app would start."""
+    from playground.tui.base_app import BaseApp
+
+    BaseApp(config.load())
+
+
+def _file(name: str) -> Path:
+    path = Path(name)
+    if path.is_dir():
+        raise BadInput(f"{name} is a folder; name the files to share, as in {path / '*.toml'}")
+    if path.suffix.lower() not in SUFFIXES:
+        raise BadInput(f"{name} is not a .toml or .py file; what is included is shared anyway")
+    if not path.is_file():
+        raise BadInput(f"there is no file {name}")
+    return _absolute(path)
+
+
+def _absolute(path: Path) -> Path:
+    """Unlike `resolve`, keep symbolic links, by whose names other files refer to them."""
+    return Path(os.path.normpath(path.absolute()))
+
+
+def _is_helper(path: Path) -> bool:
+    return path.suffix.lower() == ".py" and (
+        path.stem.endswith(SIBLINGS) or "def workload" not in text_of(path)
+    )
+
+
+def _needs(path: Path) -> Iterator[Path]:
+    """Yield the files that this one names or imports.  Raises BadInput."""
+    python = path.suffix.lower() == ".py"
+    for name in _python_names(path) if python else _toml_names(path):
+        if not name.lower().endswith(SUFFIXES):
+            continue
+        beside = _absolute(path.parent / name)
+        if not os.path.isfile(beside) or Path(name).is_absolute():  # noqa: PTH113 - never raises
+            if not python and os.path.isfile(name):  # noqa: PTH113
+                raise BadInput(f"{path.name} names {name}; give that path relative to {path.name}")
+        elif beside != path:
+            yield beside
+
+
+def _python_names(path: Path) -> Iterator[str]:
+    yield from (f"{path.stem}{ending}.py" for ending in SIBLINGS)
+    try:
+        tree = ast.parse(text_of(path))
+    except (SyntaxError, ValueError):  # `check` reports it, with its line
+        return
+    for node in ast.walk(tree):
+        match node:
+            case ast.Import(names):
+                yield from (f"{alias.name}.py" for alias in names)
+            case ast.ImportFrom(str(module)):
+                yield f"{module}.py"
+            case ast.Call(ast.Name("Layers") | ast.Attribute(_, "Layers"), arguments, keywords):
+                values = [*arguments, *(keyword.value for keyword in keywords)]
+                yield from (str(v.value) for v in values if isinstance(v, ast.Constant))
+
+
+def _toml_names(path: Path) -> Iterator[str]:
+    try:
+        return _named(tomllib.loads(text_of(path)), False)
+    except (ValueError, RecursionError):  # `check` reports it, with its line
+        return iter(())
+
+
+def _named(value: Any, names: bool) -> Iterator[str]:
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            yield from _named(inner, names or key in NAMING)
+    elif isinstance(value, list):
+        for inner in value:
+            yield from _named(inner, names)
+    elif names and isinstance(value, str):
+        yield value

@@ -1,0 +1,144 @@
+"""Writes the site: `index.html`, and one folder of assets whose name changes with its content."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import zipfile
+from collections.abc import Callable, Iterator, Mapping
+from pathlib import Path
+from string import Template
+from tempfile import TemporaryDirectory
+
+from playground.text.encodings import text_or_nothing
+from playground.text.errors import BadInput
+from playground.text.writing import write_text
+from playground.web.shared import Shared
+from playground.web.site import runtime
+from playground.web.site.pack import compressed, pack, with_bytecode
+from playground.web.wasm.paths import FILES, MANIFEST, PACKAGES, STANDARD_LIBRARY
+
+ROOT = Path(__file__).parents[3]
+STATIC = Path(__file__).parents[1] / "static"
+
+MARK = '<meta name="generator" content="playground site">'
+ASSETS = re.compile(r"assets-[0-9a-f]{12}")
+SCRIPTS = ("shell.css", "shell.js", "site.js", "storage.js", "searchers.js", "python.js")
+
+UNUSED = re.compile(r"pygments/(lexers/(?!__init__|_mapping|python|special)|formatters/)")
+"""Parts of the libraries that the app never imports, and that would add a megabyte."""
+
+
+def build(folder: Path, shared: Shared, say: Callable[[str], None]) -> int:
+    """Write the site into the folder, and return its size in bytes.  Raises BadInput."""
+    _check(folder)
+    runtime.fetch(say)
+    node = runtime.tool("node")
+    say("Checking and compiling the app ...")
+    pyodide = _npm_package(runtime.PYODIDE)
+    files = dict(_python_files(shared))
+    bytecode, picture = _rehearse(node, pyodide, files, say)
+    files[STANDARD_LIBRARY] = pyodide["python_stdlib.zip"]
+    assets = dict(_scripts(pyodide))
+    assets["picture.svg"] = picture
+    assets["python.bin"] = compressed(pyodide["pyodide.asm.wasm"])
+    assets["files.bin"] = pack(with_bytecode(files, bytecode))
+    _write(folder, assets, json.loads(pyodide["pyodide-lock.json"])["info"])
+    return sum(map(len, assets.values()))
+
+
+def _check(folder: Path) -> None:
+    index = folder / "index.html"
+    if folder.suffix.lower() in (".toml", ".py") or (folder.exists() and not folder.is_dir()):
+        raise BadInput(f"{folder} is not a folder; name the site's folder first, then your files")
+    if index.exists() and MARK not in text_or_nothing(index):
+        raise BadInput(f"{index} is not the page of a playground; choose another folder")
+
+
+def _npm_package(pin: runtime.Pin) -> dict[str, bytes]:
+    with tarfile.open(runtime.cache() / pin.file) as archive:
+        files = ((member.name, archive.extractfile(member)) for member in archive)
+        return {name.removeprefix("package/"): file.read() for name, file in files if file}
+
+
+def _scripts(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
+    """Yield the page's files.  Modules end in .js, as some hosts don't know the type of .mjs."""
+    xterm, fit = _npm_package(runtime.XTERM), _npm_package(runtime.FIT)
+    yield from ((name, (STATIC / name).read_bytes()) for name in SCRIPTS)
+    yield "xterm.css", xterm["css/xterm.css"]
+    yield "xterm-LICENSE.txt", xterm["LICENSE"]
+    for name, module in (
+        ("xterm.js", xterm["lib/xterm.mjs"]),
+        ("xterm-fit.js", fit["lib/addon-fit.mjs"]),
+        ("pyodide.js", pyodide["pyodide.mjs"]),
+        ("pyodide-asm.js", pyodide["pyodide.asm.mjs"]),
+    ):
+        yield name, re.sub(rb"//# sourceMappingURL=\S+\s*\Z", b"", module)
+
+
+def _python_files(shared: Shared) -> Iterator[tuple[str, bytes]]:
+    """Yield the libraries, the playground and the lecturer's files, by their paths in Pyodide."""
+    for pin in runtime.WHEELS:
+        with zipfile.ZipFile(runtime.cache() / pin.file) as wheel:
+            for name in wheel.namelist():
+                if not name.endswith(("/", ".pyi", "/RECORD")) and not UNUSED.match(name):
+                    yield f"{PACKAGES}/{name}", wheel.read(name)
+    for package in ("playground", "protocols", "scenarios"):
+        for path in (ROOT / package).rglob("*"):
+            if path.suffix in (".py", ".toml", ".tcss", ".txt") and path.is_file():
+                yield f"{PACKAGES}/{path.relative_to(ROOT).as_posix()}", path.read_bytes()
+    yield from ((f"{FILES}/{name}", path.read_bytes()) for name, path in shared.files.items())
+    yield f"{FILES}/.keep", b""
+    yield MANIFEST, json.dumps({"listed": shared.listed, "files": [*shared.files]}).encode()
+
+
+def _rehearse(
+    node: str, pyodide: Mapping[str, bytes], files: Mapping[str, bytes], say: Callable[[str], None]
+) -> tuple[dict[str, bytes], bytes]:
+    """Run the app under Pyodide in Node.js, and return its bytecode and its picture."""
+    with TemporaryDirectory() as temporary:
+        engine, stage, out = (Path(temporary, name) for name in ("pyodide", "stage", "out"))
+        _write_all(engine, pyodide)
+        _write_all(stage, files)
+        out.mkdir()
+        command = [node, *map(str, (Path(__file__).with_name("rehearse.mjs"), engine, stage, out))]
+        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+        if done.returncode:
+            errors = done.stderr.decode(errors="replace").strip()
+            if os.environ.get("PLAYGROUND_TRACEBACK"):
+                say(errors)
+            reason = errors.rpartition("\n")[2][:300] or f"status {done.returncode}"
+            raise BadInput(f"the app does not run under Node.js (20 or newer is needed): {reason}")
+        if problem := (out / "problem.txt").read_text(encoding="utf-8"):
+            raise BadInput(problem)
+        compiled = (out / "bytecode").rglob("*.pyc")
+        bytecode = {
+            f"/{path.relative_to(out / 'bytecode').as_posix()}": path.read_bytes()
+            for path in compiled
+        }
+        return bytecode, (out / "picture.svg").read_bytes()
+
+
+def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
+    """Replace an earlier site.  It keeps working until the new page is in place."""
+    name = f"assets-{hashlib.sha256(b''.join(assets.values())).hexdigest()[:12]}"
+    _write_all(folder / name, assets)
+    sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
+    page = Template((STATIC / "site.html").read_text(encoding="utf-8"))
+    settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
+    write_text(page.substitute(assets=name, settings=settings), folder / "index.html")
+    for old in folder.iterdir():
+        if ASSETS.fullmatch(old.name) and old.name != name:
+            shutil.rmtree(old)
+
+
+def _write_all(folder: Path, files: Mapping[str, bytes]) -> None:
+    for name, content in files.items():
+        path = folder / name.lstrip("/")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)

@@ -1,0 +1,166 @@
+"""The app on a web page: it opens links, makes them, and tells the page what a reload resumes."""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from textual.app import SystemCommand
+from textual.screen import Screen
+
+from playground.catalog.modules import confine_to
+from playground.config import Config
+from playground.text.errors import BadInput
+from playground.text.styled_text import visible
+from playground.tui import host as hosts
+from playground.tui.app import Playground
+from playground.tui.lazy import later
+from playground.web import links
+from playground.web.links import Link
+from playground.web.visitor.driver import FromPage, PageDriver
+from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.locating import link_to_run, link_to_screens, link_to_start
+from playground.web.visitor.opening import FirstScreen, open_link
+from playground.web.visitor.page import Page
+
+if TYPE_CHECKING:
+    from playground.tui.screens import play, presenter
+else:
+    play = later("playground.tui.screens.play")
+    presenter = later("playground.tui.screens.presenter")
+
+STYLES = str(Path(hosts.__file__).with_name(Playground.CSS_PATH))
+"""Textual would look for the style sheet beside a subclass."""
+
+LINGER = 20.0
+"""Seconds for which a notice about a link or an upload stays."""
+
+
+class VisitorApp(Playground):
+    CSS_PATH = STYLES
+
+    def __init__(self, page: Page, host: VisitorHost, config: Config) -> None:
+        self._page, self._host = page, host
+        self._link = Link()
+        try:
+            self._link = links.parse(page.arrival.link)
+            self._initial = open_link(self._link, host, page.arrival.journal)
+        except BadInput as error:
+            self._initial = FirstScreen(problem=f"This link can't be opened: {error.brief}")
+        super().__init__(self._initial.session, config, first=self._initial.screen)
+        self.driver_class = partial(PageDriver, page)  # type: ignore[assignment]
+        self._place: dict[str, str] = {}
+        self._start: tuple[object, Link] = None, Link()  # a session, and the link to its start
+
+    def on_mount(self) -> None:
+        if self._initial.problem:
+            self._complain(self._initial.problem)
+        if self._link.lecture and hasattr(self.screen, "action_lecture"):
+            self.screen.call_later(self.screen.action_lecture)
+
+    def _complain(self, sentence: str) -> None:
+        self.notify(visible(sentence), severity="error", timeout=LINGER, markup=False)
+
+    # ---- where the visitor is
+
+    def post_display_hook(self) -> None:
+        if self.screen_stack and (place := self._current_place()) != self._place:
+            self._place = place
+            self._page.send("place", place)
+
+    def _current_place(self) -> dict[str, str]:
+        """Return what a reload opens, and the shorter link that the address bar shows."""
+        opened, journal = self.opened, ""
+        if opened is None:
+            link = link_to_screens(self.screen_stack)
+        elif not opened.journal.writing and self._place:  # an example, on top of the real session
+            return self._place
+        else:
+            if self._start[0] is not opened:
+                self._start = opened, link_to_start(opened)
+            link, journal = self._start[1], opened.journal.path.name
+        address = replace(link, until=None, do=()).suffix()
+        if link.open and self._lecture is not None:
+            link = replace(link, lecture=1)
+        return {"link": link.suffix(), "journal": journal, "address": address}
+
+    @property
+    def _lecture(self) -> presenter.Presenter | None:
+        above = self.screen_stack[
+            1:
+        ]  # it covers another screen, so the first frame needs no import
+        return next((s for s in above if isinstance(s, presenter.Presenter)), None)
+
+    # ---- actions
+
+    async def on_from_page(self, event: FromPage) -> None:
+        if event.kind == "upload":
+            self._upload(event.value["name"], b64decode(event.value["base64"]))
+        elif event.value == "link":
+            self.action_link()
+        elif self.screen.is_modal:
+            self.notify("close this dialog first, with esc", markup=False)
+        elif event.value == "menu":
+            await self._to_menu()
+        elif self.opened is None:
+            self.notify("only the run of a scenario or protocol can be saved", markup=False)
+        else:
+            screen = next(s for s in reversed(self.screen_stack) if isinstance(s, play.Play))
+            await screen.run_action("save")
+
+    async def _to_menu(self) -> None:
+        if (lecture := self._lecture) is not None:
+            await lecture.run_action("leave")
+        if self.opened is not None or link_to_screens(self.screen_stack).open:
+            self.call_later(self.action_menu)
+
+    def action_link(self) -> None:
+        try:
+            if self.opened is not None:
+                link = link_to_run(self.opened, self._host)
+            elif (link := link_to_screens(self.screen_stack)).open in self._host.own_files():
+                raise BadInput(f"only you have {link.open}; send that file instead of a link")
+        except BadInput as error:
+            self._complain(error.sentence)
+        else:
+            self._page.send("link", link.suffix())
+
+    def _upload(self, name: str, content: bytes) -> None:
+        try:
+            first = open_link(Link(self._host.upload(name, content)), self._host)
+        except BadInput as error:
+            self._complain(str(error))
+            return
+        self.clear_notifications()
+        self._close_session()
+        if first.session is not None:
+            self._begin(first.session)
+        elif first.screen is not None:
+            self._put(first.screen())
+
+    def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
+        yield SystemCommand("Copy a link", "A link to this run, to send.", self.action_link)
+        yield from super().get_system_commands(screen)
+
+    def copy_to_clipboard(self, text: str) -> None:
+        self._page.send("copy", text)
+
+    async def run_action(self, action: Any, *args: Any, **kwargs: Any) -> bool:
+        """Every key and button ends here.  ctrl+c would suggest the key that quits."""
+        if action in (*self._host.hidden, "help_quit"):
+            return True
+        return await super().run_action(action, *args, **kwargs)
+
+
+async def visit(page: Page, host: VisitorHost, config: Config) -> None:
+    """Run the app in the working directory, the only place that Python files may come from."""
+    hosts.current = host
+    confine_to(Path.cwd())
+    app = VisitorApp(page, host, config)
+    await app.run_async()
+    if app._exception is not None:
+        raise app._exception

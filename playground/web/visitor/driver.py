@@ -1,0 +1,109 @@
+"""A Textual driver for a terminal on a web page.  It needs neither threads nor signals."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any, BinaryIO, TextIO
+
+from textual import events
+from textual._xterm_parser import XTermParser
+from textual.app import App
+from textual.driver import Driver
+from textual.geometry import Size
+from textual.message import Message
+
+from playground.web.visitor.page import Page
+
+SET_UP = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1000h\x1b[?1003h\x1b[?1006h\x1b[?2004h"
+"""The alternate screen, no cursor, no wrapping, all mouse events, and bracketed paste."""
+
+MAX_SIZE = Size(500, 200)
+"""A page may claim any size, and the time to draw grows with it."""
+
+INCOMPLETE = 0.15
+"""Seconds after which an escape sequence is known to be incomplete."""
+
+
+class FromPage(Message):
+    """Something other than keys and the mouse, such as a click on the page's toolbar."""
+
+    def __init__(self, kind: str, value: Any) -> None:
+        super().__init__()
+        self.kind = kind
+        self.value = value
+
+
+class PageDriver(Driver):
+    def __init__(self, page: Page, app: App[Any], **options: Any) -> None:
+        super().__init__(app, **options)
+        self._page = page
+        self._parser = XTermParser()
+        self._written: list[str] = []
+        self._listening: asyncio.Task[None] | None = None
+
+    def write(self, data: str) -> None:
+        self._written.append(data)
+
+    def flush(self) -> None:
+        if self._written:
+            self._page.before_frame()
+            self._page.send("output", "".join(self._written))
+            self._written.clear()
+
+    def start_application_mode(self) -> None:
+        self.write(SET_UP)  # sent with the first frame, until which the page shows its picture
+        self._resize(self._page.arrival.width, self._page.arrival.height)
+        self._listening = asyncio.ensure_future(self._listen())
+
+    def disable_input(self) -> None:
+        if self._listening is not None:
+            self._listening.cancel()
+
+    def stop_application_mode(self) -> None:
+        self.disable_input()
+
+    def send_message(self, message: Message) -> None:
+        """Textual's own version expects to be called from another thread."""
+        self._app.post_message(message)
+
+    def deliver_binary(
+        self, binary: BinaryIO | TextIO, *, delivery_key: str, save_path: Path, **how: Any
+    ) -> None:
+        """Download a screenshot."""
+        with binary:
+            content = binary.read()
+        self._page.download(
+            save_path.name, content if isinstance(content, str) else content.decode()
+        )
+        self.send_message(events.DeliveryComplete(key=delivery_key, name=how.get("name")))
+
+    async def _listen(self) -> None:
+        while True:
+            kind, value = await self._page.inbox.get()
+            if kind == "stdin":
+                self._type(value)
+            elif kind == "resize":
+                self._resize(value["width"], value["height"])
+            elif kind in ("focus", "blur"):
+                self.process_message(events.AppFocus() if kind == "focus" else events.AppBlur())
+            else:
+                self.process_message(FromPage(kind, value))
+
+    def _type(self, data: str) -> None:
+        if data == "\x1b":  # a page sends whole sequences, so this is the key and need not wait
+            self._process([events.Key("escape", data)])
+        elif data:  # the parser takes "" for the end of its input
+            self._process(self._parser.feed(data))
+            if "\x1b" in data:
+                self._loop.call_later(INCOMPLETE, lambda: self._process(self._parser.tick()))
+
+    def _process(self, messages: Iterable[Message]) -> None:
+        for message in messages:
+            self.process_message(message)
+
+    def _resize(self, width: int, height: int) -> None:
+        size = Size(max(2, min(width, MAX_SIZE.width)), max(2, min(height, MAX_SIZE.height)))
+        self._size = size.width, size.height  # the app takes its size from here
+        self.process_message(events.Resize(size, size))

@@ -1,0 +1,97 @@
+"""Describes what is on the screen as a link: the inverse of `opening`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import msgspec
+from textual.screen import Screen
+
+from playground.catalog.course import CoursePlace
+from playground.catalog.scenario import assumptions_of
+from playground.catalog.settings import assignments
+from playground.session.session import Session
+from playground.text.errors import BadInput
+from playground.tui.lazy import later
+from playground.tui.session.open_session import OpenSession
+from playground.web.links import MAX_COMMANDS, Link
+from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.opening import NEXT
+
+if TYPE_CHECKING:
+    from playground.tui.screens import compare, course, menu
+else:
+    compare = later("playground.tui.screens.compare")
+    course = later("playground.tui.screens.course")
+    menu = later("playground.tui.screens.menu")
+
+
+def link_to_screens(stack: Sequence[Screen[Any]]) -> Link:
+    """Return the link to screens without a session: a comparison, a course or the menu."""
+    for screen in reversed(stack):
+        if isinstance(screen, menu.Menu):
+            break
+        if isinstance(screen, course.CourseScreen):
+            number = screen.place.number + 1 if isinstance(screen, course.Page) else None
+            return Link(_name(screen.place.file.path), number)
+        if isinstance(screen, compare.Compare):
+            lanes, left = screen.side_by_side, screen.narrator.left
+            until = lanes.done if left is None else left
+            turns = tuple(NEXT if turn.complete else turn.heading for turn in lanes.turns[until:])
+            return replace(_link_to_script(lanes.path, screen.place), until=until, do=turns)
+    return Link()
+
+
+def link_to_start(opened: OpenSession) -> Link:
+    """Return the link to what this session plays, without its run."""
+    if opened.playback is not None:
+        return _link_to_script(opened.playback.file.path, opened.place)
+    return _link_to_protocol(opened.session)
+
+
+def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
+    """Return a link that leads anybody to the present state.  Raises BadInput."""
+    from playground.scripts.save import script
+
+    session, playback = opened.session, opened.playback
+    link, until, first = link_to_start(opened), 0, 0
+    if playback is None or link.open in host.own_files():  # nobody else has that file
+        link = _link_to_protocol(session)
+    else:
+        for taken, _ in playback.executed:  # as far as the run is the script's
+            if taken.start != first + 1:
+                break
+            until, first = until + 1, taken.stop - 1
+    if session.state.step - first > MAX_COMMANDS:
+        raise BadInput(f"a link holds at most {MAX_COMMANDS:,} steps; save the run instead")
+    return replace(link, until=until, do=tuple(script(session)[first:]))
+
+
+def _link_to_script(path: Path, part: CoursePlace | None) -> Link:
+    return Link(_name(part.file.path), part.number + 1) if part else Link(_name(path))
+
+
+def _link_to_protocol(session: Session) -> Link:
+    name = session.protocol.name
+    usual, actual = (
+        msgspec.to_builtins(assumptions_of(model))
+        for model in (session.protocol.model(session.nodes), session.world.rules.model)
+    )
+    model = (f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
+    return Link(
+        _name(Path(name)) if name.lower().endswith(".py") else name,
+        set=tuple(assignments(session.setup)),
+        model=tuple(model),
+    )
+
+
+def _name(path: Path) -> str:
+    """Return the name by which a link opens this file."""
+    path, here = path.resolve(), Path.cwd().resolve()
+    if path.is_relative_to(here):
+        return path.relative_to(here).as_posix()
+    return f"{path.parent.name}/{path.stem}"

@@ -1,0 +1,216 @@
+"""Opens what a link names, and replays its commands within bounds."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from time import monotonic
+from typing import Any
+
+import msgspec
+from textual.screen import Screen
+
+from playground.catalog import catalog, comparisons, course, courses, protocol_index, scenarios
+from playground.catalog.course import CoursePlace
+from playground.catalog.scenario import Assumptions
+from playground.catalog.settings import playable_nodes, settings
+from playground.journal.journal import Journal, resuming
+from playground.journal.last_session import folder
+from playground.session.long_run import LongTask, execute_all, steps_of
+from playground.session.session import Session
+from playground.text import commands as c
+from playground.text.errors import BadInput, nearest
+from playground.text.grammar import parse
+from playground.tui.app import side_by_side
+from playground.tui.session.open_session import OpenSession
+from playground.web.links import Link
+from playground.web.visitor.host import VisitorHost
+
+MAX_STEPS = 5000
+MAX_SECONDS = 10.0
+"""The bounds of a link's replay."""
+
+NEXT = "next"
+"""In a link to a comparison, a step of its script."""
+
+
+@dataclass(frozen=True)
+class FirstScreen:
+    """A session or another screen; neither for the menu.  `problem` is what could not be done."""
+
+    session: OpenSession | None = None
+    screen: Callable[[], Screen[None]] | None = None
+    problem: str = ""
+
+
+def open_link(link: Link, host: VisitorHost, journal: str = "") -> FirstScreen:
+    """Open a link, or resume the journal that was begun from it.  Raises BadInput."""
+    if opened := _resumed(journal):
+        with suppress(BadInput):  # its course may be gone
+            opened.place = _part(_resolved(link.open, host), link.part)
+        return FirstScreen(opened)
+    if not link.open:
+        return FirstScreen()
+    name = _resolved(link.open, host)
+    part = _part(name, link.part)
+    if courses.exists(name):
+        if part is None or part.script is None:
+            return _course(name, part, link)
+        name = str(part.script)
+    if comparisons.exists(name):
+        return _comparison(name, part, link)
+    opened = _scenario(name, link) if scenarios.exists(name) else _protocol(name, link)
+    opened.place = part
+    session = opened.session
+    problem = _replay(link.do, partial(_command, session), lambda: session.state.step)
+    return FirstScreen(
+        opened, problem=problem or _short(link, opened.playback.total if opened.playback else 0)
+    )
+
+
+def _resumed(journal: str) -> OpenSession | None:
+    if not re.fullmatch(r"[0-9-]{1,40}\.journal", journal) or not (folder() / journal).exists():
+        return None
+    task = resuming(folder() / journal)
+    task.go_on(MAX_SECONDS)
+    if not task.over:
+        raise BadInput("your run is too long to resume at once; continue it from the menu")
+    return OpenSession.resumed(task)
+
+
+def _resolved(name: str, host: VisitorHost) -> str:
+    """Return the file or the included name that is meant.  No other path gets past this."""
+    files = [*host.listed, *sorted(host.shared), *host.own_files()]
+    short = {Path(file).stem: file for file in reversed(host.listed)}
+    if name in files or name in short:
+        return short.get(name, name)
+    if re.fullmatch(r"[A-Za-z0-9_-]{1,80}(/[A-Za-z0-9_-]{1,80})?", name):
+        kinds = (comparisons.exists, courses.exists, scenarios.exists, protocol_index.known)
+        if any(exists(name) for exists in kinds):
+            return name
+        if name in courses.files():
+            return f"{courses.FAMILY}{name}"
+    known = [*scenarios.names(), *scenarios.challenges(), *protocol_index.names()]
+    known += [*courses.titles(), *comparisons.names()]
+    known += [*short, *(each.rpartition("/")[2] for each in known)]
+    near = nearest(name[:80], dict.fromkeys(known))
+    hint = f"; did you mean {near}?" if near else ""
+    raise BadInput(f"nothing is called {name[:80]!r} here{hint}")
+
+
+def _part(name: str, number: int | None) -> CoursePlace | None:
+    if number is None:
+        return None
+    if not courses.exists(name):
+        raise BadInput(f"part needs a course, and {name} is not one")
+    file = course.load(courses.find(name))
+    if not 1 <= number <= len(file.course.part):
+        raise BadInput(f"{name} has the parts 1 to {len(file.course.part)}")
+    return CoursePlace(file, number - 1)
+
+
+def _refuse(link: Link, name: str, *keys: str) -> None:
+    for key in keys:
+        if getattr(link, key) not in ((), None):
+            raise BadInput(f"{key} does not apply to {Path(name).name}")
+
+
+def _course(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
+    from playground.tui.screens.course import Contents, Page
+
+    _refuse(link, name, "set", "model", "do", "until")
+    if part is not None:
+        return FirstScreen(screen=partial(Page, part))
+    return FirstScreen(screen=partial(Contents, CoursePlace(course.load(courses.find(name)))))
+
+
+def _comparison(name: str, part: CoursePlace | None, link: Link) -> FirstScreen:
+    from playground.tui.screens.compare import Compare
+
+    _refuse(link, name, "set", "model")
+    lanes = side_by_side(name, 0 if part and link.until is None else link.until)
+
+    def turn(line: str, deadline: float) -> None:
+        task = lanes.begin(None if line == NEXT else line)
+        try:
+            _finish(task, deadline)
+        finally:
+            lanes.finish(task)
+
+    problem = _replay(link.do, turn, lambda: max(s.state.step for s in lanes.sessions.values()))
+    return FirstScreen(
+        screen=partial(Compare, lanes, part), problem=problem or _short(link, lanes.total)
+    )
+
+
+def _short(link: Link, total: int) -> str:
+    return f"The script has only {total} steps." if (link.until or 0) > total else ""
+
+
+def _scenario(name: str, link: Link) -> OpenSession:
+    _refuse(link, name, "set", "model")
+    return OpenSession.open(name, 0 if link.part and link.until is None else link.until)
+
+
+def _protocol(name: str, link: Link) -> OpenSession:
+    if link.until:
+        raise BadInput(f"{name} has no script, so until names no step")
+    protocol, setup = catalog.load(name), settings([*link.set], "set")
+    nodes = playable_nodes(protocol, setup)
+    if link.until is None and not link.model:
+        return OpenSession.free_play(protocol, setup)
+    session = Session(protocol, setup, _assumptions(link.model).over(protocol.model(nodes)))
+    return OpenSession(session, None, Journal.begin(session, None))
+
+
+def _assumptions(pairs: Sequence[str]) -> Assumptions:
+    try:
+        given = {name: json.loads(value) for name, _, value in (p.partition("=") for p in pairs)}
+        return msgspec.convert(given, Assumptions)
+    except (ValueError, RecursionError, msgspec.ValidationError) as error:
+        raise BadInput(f"its model can't be read: {error}") from None
+
+
+def _replay(
+    lines: Sequence[str], run: Callable[[str, float], None], step: Callable[[], int]
+) -> str:
+    """Run the lines until one fails or a bound is reached, and say why it stopped."""
+    deadline = monotonic() + MAX_SECONDS
+    for number, line in enumerate(lines, 1):
+        try:
+            _check_length(line, step())
+            run(line, deadline)
+        except BadInput as error:
+            return f"The link stops at command {number} of {len(lines)}: {error.sentence}"
+    return ""
+
+
+def _command(session: Session, line: str, deadline: float) -> None:
+    def refuse(_: int, error: BadInput) -> None:
+        raise error
+
+    _finish(LongTask(line, 0, execute_all(session, [parse(line)], refuse)), deadline)
+
+
+def _check_length(lines: str, step: int) -> None:
+    for line in lines.splitlines():
+        try:
+            command = parse(line)
+        except BadInput:  # a lane's own word, or an error that running it reports
+            continue
+        if isinstance(command, c.RunCommand) and command.policy == "bivalent":
+            raise BadInput("run bivalent searches at every step, which a link may not ask for")
+        if (step := step + steps_of(command)) > MAX_STEPS:
+            raise BadInput(f"a link replays at most {MAX_STEPS:,} steps")
+
+
+def _finish(task: LongTask[Any], deadline: float) -> None:
+    task.go_on(deadline - monotonic())
+    if not task.over:
+        task.end()
+        raise BadInput(f"a link replays for at most {MAX_SECONDS:.0f} seconds")

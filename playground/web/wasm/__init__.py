@@ -1,0 +1,1 @@
+"""The parts of the static site that run under Pyodide."""

@@ -1,0 +1,65 @@
+"""The entry point of the web worker that runs the app."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from playground.config import Config
+from playground.folders import OVERRIDE
+from playground.tui.worker import SearchWorker
+from playground.web.visitor.app import visit
+from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.page import Arrival, Page
+from playground.web.wasm.paths import DATA, FILES, HOME, MANIFEST
+from playground.web.wasm.searches import PageWorker, Searches
+from playground.web.wasm.storage import Storage
+
+
+class StoringPage(Page):
+    """A page that keeps the visitor's files in the browser's storage."""
+
+    def __init__(
+        self, send: Callable[[str, Any], None], arrival: Arrival, storage: Storage
+    ) -> None:
+        super().__init__(send, arrival)
+        self._storage = storage
+
+    def before_frame(self) -> None:
+        if changes := self._storage.changes():
+            self.send("store", changes)
+
+
+class BrowserHost(VisitorHost):
+    def __init__(self, page: Page, manifest: dict[str, list[str]]) -> None:
+        super().__init__(page, manifest["listed"], manifest["files"])
+        self.searches = Searches(page.send)
+
+    def search_worker(self) -> SearchWorker:
+        return PageWorker(self.searches)
+
+
+async def main(start: str, post: Callable[[str], None], listen: Callable[[Any], None]) -> None:
+    """Run the app.  `post` sends a message to the page, and `listen` takes their receiver."""
+    given = json.loads(start)
+    manifest = json.loads(Path(MANIFEST).read_text(encoding="utf-8"))
+    os.environ[OVERRIDE] = DATA
+    os.chdir(FILES)
+    storage = Storage(Path(HOME), [Path(DATA), Path(FILES)], given["stored"])
+    page = StoringPage(
+        lambda *message: post(json.dumps(message)), Arrival(**given["arrival"]), storage
+    )
+    host = BrowserHost(page, manifest)
+
+    def receive(message: str) -> None:
+        kind, value = json.loads(message)
+        if kind == "searched":
+            host.searches.receive(value)
+        else:
+            page.inbox.put_nowait((kind, value))
+
+    listen(receive)
+    await visit(page, host, Config())

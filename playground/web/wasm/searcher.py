@@ -1,0 +1,33 @@
+"""The entry point of a web worker that searches."""
+
+from __future__ import annotations
+
+import os
+import pickle
+from base64 import b64decode, b64encode
+from collections.abc import Callable
+from time import monotonic
+
+from playground.search.result import Progress
+from playground.session_search.job import PACE, Searcher, SearchUpdate
+from playground.web.wasm.paths import FILES
+
+_searcher = Searcher()
+
+
+def answer(request: str, report: Callable[[str], None]) -> str:
+    """Return the answer to an encoded request, and `report` its progress now and then."""
+    os.chdir(FILES)
+    due = 0.0
+
+    def progress(seen: Progress) -> None:
+        nonlocal due
+        if monotonic() >= due:
+            due = monotonic() + PACE
+            report(_encoded(SearchUpdate("progress", seen)))
+
+    return _encoded(_searcher.answer(pickle.loads(b64decode(request)), progress))
+
+
+def _encoded(update: SearchUpdate) -> str:
+    return b64encode(pickle.dumps(update)).decode()

@@ -1,0 +1,54 @@
+"""Mirrors a visitor's journals and files into the browser's storage, which the page writes."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+SUFFIXES = (".journal", ".toml", ".txt")
+BYTES = "latin-1"
+"""The storage holds text, and this encoding maps every byte to one character."""
+
+
+class Storage:
+    def __init__(self, home: Path, folders: Sequence[Path], stored: Mapping[str, str]) -> None:
+        """Restore the `stored` files, whose names are relative to `home`.
+
+        Files that are already there belong to the lecturer, and are never stored.
+        """
+        self._home, self._folders = home, folders
+        self._shared = {name for name, _ in self._stamps()}
+        for name, text in stored.items():
+            path = home / name
+            while path.exists():  # the lecturer has since added a file of this name
+                path = path.with_stem(f"{path.stem}_yours")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(text.encode(BYTES, "replace"))
+        self._seen = {name: stamp for name, stamp in self._stamps() if name in stored}
+        self._seen |= dict.fromkeys(self._shared & stored.keys(), (0, 0))
+
+    def changes(self) -> dict[str, str | None]:
+        """Return the files that have changed since the last call; None for a deleted one."""
+        before = self._seen
+        self._seen = {name: stamp for name, stamp in self._stamps() if name not in self._shared}
+        changed: dict[str, str | None] = dict.fromkeys(before.keys() - self._seen.keys())
+        for name, stamp in self._seen.items():
+            if before.get(name) != stamp:
+                changed[name] = (self._home / name).read_bytes().decode(BYTES)
+        return changed
+
+    def _stamps(self) -> Iterator[tuple[str, tuple[int, int]]]:
+        """Yield the size and time of each file.  This runs at every frame, so it avoids pathlib."""
+        waiting, prefix = [str(folder) for folder in self._folders], len(str(self._home)) + 1
+        while waiting:
+            try:
+                entries = list(os.scandir(waiting.pop()))
+            except FileNotFoundError:
+                continue
+            for entry in entries:
+                if entry.is_dir():
+                    waiting.append(entry.path)
+                elif entry.name.lower().endswith(SUFFIXES):
+                    status = entry.stat()
+                    yield entry.path[prefix:], (status.st_size, status.st_mtime_ns)

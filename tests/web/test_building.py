@@ -1,0 +1,89 @@
+"""What goes into a site, and what is refused before anything is written."""
+
+from __future__ import annotations
+
+import hashlib
+import sys
+from pathlib import Path
+
+import pytest
+
+from playground.text.errors import BadInput
+from playground.web.shared import Shared, collect
+from playground.web.site import runtime
+from playground.web.site.build import build
+from playground.web.wasm.storage import Storage
+from tests.web.conftest import write_class
+
+
+def test_a_course_brings_the_files_that_it_needs_and_no_others(home: Path) -> None:
+    write_class(home)
+    Path("labs/solution.toml").write_text("")
+    Path("relay_wrong.py").write_text("")
+    shared = collect(["week1.toml"])
+    assert shared.listed == ("week1.toml",)
+    needed = {"labs/task.toml", "relay.py", "relay_words.py", "relay_wrong.py"}
+    assert shared.files.keys() == {"week1.toml", *needed}
+    assert collect(["relay.py", "relay_words.py", "relay_wrong.py"]).listed == ("relay.py",)
+
+
+@pytest.mark.parametrize(
+    ("name", "why"),
+    [
+        ("labs", "is a folder"),
+        ("px_duel", "not a .toml or .py file"),
+        ("absent.toml", "there is no file"),
+        ("typo.toml", "typo.toml:2.*paxoz"),
+        ("absolute.toml", "relative to absolute.toml"),
+    ],
+)
+def test_a_file_that_would_not_open_is_named(home: Path, name: str, why: str) -> None:
+    write_class(home)
+    Path("typo.toml").write_text('title = "x"\nprotocol = "paxoz"')
+    Path("absolute.toml").write_text(f"title = 'x'\nprotocol = '{home / 'relay.py'}'")
+    with pytest.raises(BadInput, match=why):
+        collect([name])
+
+
+def test_another_page_is_never_replaced() -> None:
+    Path("index.html").write_text("my home page")
+    with pytest.raises(BadInput, match="not the page of a playground"):
+        build(Path(), Shared(), print)
+    with pytest.raises(BadInput, match="folder first"):
+        build(Path("lesson.toml"), Shared(), print)
+
+
+def test_a_missing_npm_is_named(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runtime, "cache", lambda: home / "cache")
+    monkeypatch.setenv("PATH", str(home))
+    with pytest.raises(BadInput, match="needs npm"):
+        build(Path("site"), Shared(), print)
+    assert not Path("site").exists()
+
+
+def test_only_a_file_with_its_checksum_is_cached(home: Path, monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(runtime, "cache", lambda: home / "cache")
+    pin = runtime.Pin("thing@1", "thing.tgz", hashlib.sha256(b"right").hexdigest())
+
+    def download(program: str) -> None:
+        runtime._download([sys.executable, "-S", "-c", program], [pin])
+
+    with pytest.raises(BadInput, match=r"could not fetch thing@1: npm error E404"):
+        download("raise SystemExit('npm error E404')")
+    with pytest.raises(BadInput, match="checksum"):
+        download("open('thing.tgz', 'w').write('wrong')")
+    assert not [*runtime.cache().iterdir()]
+    download("open('thing.tgz', 'w').write('right')")
+    assert (runtime.cache() / pin.file).read_bytes() == b"right"
+
+
+def test_the_storage_gets_a_visitors_changes_but_not_the_lecturers_files(home: Path) -> None:
+    Path("files").mkdir()
+    Path("files/task.toml").write_text("the lecturer's")
+    stored = {"files/task.toml": "mine", "data/1.journal": "a\n", "data/2.journal": "b\n"}
+    storage = Storage(home, [home / "files", home / "data"], stored)
+    assert storage.changes() == {"files/task.toml": None, "files/task_yours.toml": "mine"}
+    Path("data/1.journal").unlink()
+    Path("data/2.journal").write_bytes(b"b\n\xff\n")
+    assert storage.changes() == {"data/1.journal": None, "data/2.journal": "b\n\xff\n"}
+    assert storage.changes() == {}

@@ -1,0 +1,230 @@
+"""The app as a visitor gets it, without a browser: links, reloads, files and hidden actions."""
+
+from __future__ import annotations
+
+from base64 import b64encode
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from playground import consent
+from playground.catalog import modules, scenarios
+from playground.cli.run import run
+from playground.config import Config
+from playground.scripts.save import as_scenario, script
+from playground.session.session import Session
+from playground.text.errors import BadInput
+from playground.tui import host as hosts
+from playground.web import links
+from playground.web.shared import collect
+from playground.web.visitor import opening
+from playground.web.visitor.app import VisitorApp
+from playground.web.visitor.driver import FromPage
+from playground.web.visitor.host import VisitorHost
+from playground.web.visitor.locating import link_to_run
+from playground.web.visitor.opening import FirstScreen, open_link
+from playground.web.visitor.page import Arrival, Page
+from tests.tui.driver import Driver, on_screen, starting
+from tests.web.conftest import write_class
+
+
+class Browser:
+    """Records what the app sends to its page."""
+
+    def __init__(self, lecturer: Path) -> None:
+        self.sent: dict[str, Any] = {}
+        self.lecturer = lecturer
+        self.page = Page(self.sent.__setitem__, Arrival(100, 30))
+        shared = collect([str(lecturer / name) for name in ("week1.toml", "labs/task.toml")])
+        shared.copy_to(Path())
+        self.host = VisitorHost(self.page, shared.listed, [*shared.files])
+
+    def open(self, suffix: str) -> FirstScreen:
+        first = open_link(links.parse(suffix), self.host)
+        if first.session is not None:
+            first.session.close()
+        return first
+
+    @asynccontextmanager
+    async def visiting(self, link: str = "", journal: str = "") -> AsyncIterator[Driver]:
+        self.page.arrival = Arrival(100, 30, link, journal)
+        async with starting(VisitorApp(self.page, self.host, Config()), (100, 30)) as d:
+            yield d
+            d.app.post_display_hook()
+
+    def reloading(self) -> Any:
+        return self.visiting(self.sent["place"]["link"], self.sent["place"]["journal"])
+
+
+@pytest.fixture
+def browser(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Browser:
+    (tmp_path / "visitor").mkdir()
+    monkeypatch.chdir(tmp_path / "visitor")
+    made = Browser(write_class(tmp_path / "lecturer"))
+    monkeypatch.setattr(hosts, "current", made.host)
+    monkeypatch.setattr(modules, "_confinement", [Path.cwd()])
+    return made
+
+
+def state(session: Session) -> object:
+    """The run, its model and its nodes; comparable even if a protocol file was imported twice."""
+    return as_scenario(session, "").end, script(session), session.world.rules.model
+
+
+async def from_page(d: Driver, kind: str, value: Any) -> None:
+    d.app.post_message(FromPage(kind, value))
+    await d.pilot.pause()
+    await d.pilot.pause()
+
+
+@pytest.mark.parametrize(
+    ("start", "lines"),
+    [
+        ("?open=px_duel&until=4", ["drop m7", "duplicate m8", "edit m9 value=X", "run fifo 6"]),
+        ("?open=px_duel&until=4", ["undo 2", "crash a1 after=1", "finish"]),
+        ("?open=raft&set=n=5", ["run live 120", "cut {p1} | {p2,p3,p4,p5}", "seed 3 random 20"]),
+        ("?open=paxos&model=crashes=2", ["ask p1 Propose value=A", "crash a1", "crash a2"]),
+        ("?open=week1&part=2&until=1", ['forge Note a>b text="a & b #1"', "finish"]),
+    ],
+)
+def test_a_copied_link_leads_to_the_same_state(browser: Browser, start: str, lines: list[str]):
+    opened = browser.open(start).session
+    for line in lines:
+        opened.session.say(line)
+    again = browser.open(link_to_run(opened, browser.host).suffix())
+    assert not again.problem and state(again.session.session) == state(opened.session)
+
+
+def test_a_link_to_a_file_of_ones_own_names_its_protocol(browser: Browser) -> None:
+    browser.host.upload("mine.toml", scenarios.find("px_duel").read_bytes())
+    opened = browser.open("?open=mine.toml").session
+    link = link_to_run(opened, browser.host)
+    assert link.open == "consensus/paxos"
+    assert browser.open(link.suffix()).session.session.world == opened.session.world
+
+
+@pytest.mark.parametrize(
+    ("suffix", "why"),
+    [
+        ("?open=px_dual", "did you mean px_duel"),
+        ("?open=../lecturer/relay.py", "nothing is called"),
+        ("?open=../lecturer/week1.toml", "nothing is called"),
+        ("?open=" + "é" * 300, "nothing is called"),
+        ("?open=raft&set=n=100000", "more than 50 nodes"),
+        ("?open=raft&until=3", "no script"),
+        ("?open=raft&model=crashes=many", "model"),
+        ("?open=px_duel&set=acceptors=5", "does not apply"),
+        ("?open=px_duel&part=1", "needs a course"),
+        ("?open=week1&part=3", "parts 1 to 2"),
+    ],
+    ids=lambda value: value[:30],
+)
+def test_a_link_opens_only_what_is_on_offer(browser: Browser, suffix: str, why: str) -> None:
+    with pytest.raises(BadInput, match=why):
+        browser.open(suffix)
+
+
+@pytest.mark.parametrize(
+    ("command", "why"),
+    [
+        ("run+live+1000000", "at most 5,000 steps"),
+        ("run+bivalent+5", "may not ask"),
+        ("save+x.toml", "command 2 of 3"),
+        ("import+os", "command 2 of 3"),
+    ],
+)
+def test_a_replay_stops_at_its_first_problem(browser: Browser, command: str, why: str) -> None:
+    first = browser.open(f"?open=px_duel&until=0&do=crash+a1&do={command}&do=crash+a2")
+    assert why in first.problem and first.session.session.state.step == 1
+    assert not Path("x.toml").exists()
+
+
+def test_a_replay_stops_at_its_deadline(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(opening, "MAX_SECONDS", 0)
+    assert "seconds" in browser.open("?open=raft&do=run+live+4000").problem
+
+
+def test_python_files_outside_the_visitors_folder_never_run(browser: Browser) -> None:
+    witness = browser.lecturer / "ran"
+    (browser.lecturer / "own.py").write_text(f"open({str(witness)!r}, 'w').close()")
+    for name in ("own.py", "absent.py"):  # the answer does not tell which of them exists
+        Path("mine.toml").write_text(f'title = "x"\nprotocol = "../lecturer/{name}"')
+        with pytest.raises(BadInput, match=f"{name} is not one of the protocols that are shared"):
+            browser.open("?open=mine.toml")
+    assert not witness.exists()
+
+
+def test_a_program_never_starts_even_with_the_owners_consent(browser: Browser) -> None:
+    Path("mine.toml").write_text('title = "x"\nprotocol = "node:echo:relay_words.py"')
+    with consent.policy(everything=True), pytest.raises(BadInput, match="never starts a program"):
+        browser.open("?open=mine.toml")
+
+
+def test_an_upload_replaces_nothing_and_leaves_nothing_broken(browser: Browser) -> None:
+    duel, upload = scenarios.find("px_duel").read_bytes(), browser.host.upload
+    assert [upload("week1.toml", duel), upload("week1.toml", duel)] == ["week1_2.toml"] * 2
+    for name, content in (("x.py", b"1"), ("x.toml", b"title ="), ("y.toml", b"#" * 10**6 + duel)):
+        with pytest.raises(BadInput):
+            upload(name, content)
+    assert browser.host.own_files() == ["week1_2.toml"]
+
+
+@on_screen
+async def test_a_solution_is_downloaded_and_graded_and_nothing_else_is_written(
+    browser: Browser, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with browser.visiting("?open=task&until=1&do=forge+Note+a>b+text=bye") as d:
+        await d.command("deliver m2")
+        for name in ("../out", str(browser.lecturer / "out"), "~/out", "week1"):
+            await d.command(f"save {name}")
+            await d.press("escape")
+        assert "download" not in browser.sent and "without a folder" in d.notices()
+        await from_page(d, "action", "save")
+        await d.press("enter")
+    assert not [*browser.lecturer.parent.rglob("out.toml")]
+    monkeypatch.setattr(modules, "_confinement", [])
+    handed_in = browser.lecturer / browser.sent["download"]["name"]
+    handed_in.write_text(browser.sent["download"]["text"], encoding="utf-8")
+    assert (
+        run(["grade", "--challenge", str(browser.lecturer / "labs/task.toml"), str(handed_in)]) == 0
+    )
+
+
+@on_screen
+async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Browser) -> None:
+    async with browser.visiting("?open=week1&part=1") as d:
+        await d.press("space", "space", "d", "u", "x", "L")
+        before = state(d.session)
+    async with browser.reloading() as d:
+        await d.until(lambda: d.where == "Lecture", 20)
+        assert state(d.session) == before and d.play.opened.place.number == 1
+        await from_page(d, "action", "menu")
+        assert d.where == "Contents"
+
+
+@on_screen
+async def test_a_reload_resumes_a_comparison_off_its_script(browser: Browser) -> None:
+    async with browser.visiting("?open=coordinator_dies&until=1") as d:
+        await d.command("crash p1")
+        before = d.app.screen.side_by_side.sessions
+    async with browser.reloading() as d:
+        after = d.app.screen.side_by_side.sessions
+        assert [s.world for s in after.values()] == [s.world for s in before.values()]
+
+
+@on_screen
+async def test_a_bad_link_leads_to_the_menu_where_an_upload_opens(browser: Browser) -> None:
+    async with browser.visiting("?open=nothing") as d:
+        assert d.where == "Menu" and "nothing is called 'nothing'" in d.notices()
+        assert "Week one" in d.text() and "Put words in its mouth" in d.text()
+        content = b64encode(scenarios.find("px_duel").read_bytes()).decode()
+        await from_page(d, "upload", {"name": "mine.toml", "base64": content})
+        await d.until(lambda: d.where == "Play", 20)
+        await d.until(lambda: d.app.focused is not None, 20)
+        await d.press("q", "ctrl+q", "E", "question_mark")
+        await d.until(lambda: d.where == "HelpScreen", 20)
+        listed = [item.value for item in d.app.screen._items]
+        assert "save" in listed and not {"quit", "reload"} & {*listed}
