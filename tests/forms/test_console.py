@@ -1,4 +1,4 @@
-"""What a traitor can tell whom, and what it would be believed."""
+"""What a traitor can send to each node, and whether the node accepts it."""
 
 from playground.forms.console import Console, console, notes
 from playground.forms.traitor_options import NO_MORE, NOTHING
@@ -10,7 +10,7 @@ TWO_CLIENTS = {"clients": 2}
 
 
 def chosen(form: Console, **told: str) -> dict[str, str]:
-    """What stands in the form when these are told something else."""
+    """Return the form's values with other options chosen for these receivers."""
     keys = {field.name: field.key for field in form.fields}
     return form.values() | {keys[name]: value for name, value in told.items()}
 
@@ -22,7 +22,7 @@ def do(session: Session, form: Console, **told: str) -> list[str]:
     return lines
 
 
-def test_a_commander_tells_one_to_retreat_as_the_round_begins() -> None:
+def test_a_commander_orders_one_lieutenant_to_retreat_as_the_round_begins() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK")
     form = console(session, {"src": "c"})
     assert form.options.keys() == {"l1", "l2", "l3"}
@@ -31,7 +31,7 @@ def test_a_commander_tells_one_to_retreat_as_the_round_begins() -> None:
     form = console(session, {})
     told = [field.value for field in form.fields[:3]]
     assert told == ["sent ATTACK", "sent RETREAT", "sent ATTACK"]
-    assert form.options["l1"]["RETREAT"].effect == "✗ nothing changes"  # the first word counts
+    assert form.options["l1"]["RETREAT"].effect == "✗ nothing changes"  # the first order counts
     assert session.outside() == []
 
 
@@ -67,7 +67,7 @@ def test_traitors_act_together_and_fall_silent_to_one() -> None:
     }  # fmt: skip
 
 
-def test_a_strategy_shows_what_it_does_and_what_it_tells() -> None:
+def test_a_strategy_shows_its_description_and_its_messages() -> None:
     session = played("synchronous/om", "ask c Command value=ATTACK")
     form = console(session, {"src": "c", "strategy": "two_faced"})
     assert [field.value for field in form.fields[:3]] == ["ATTACK", "ATTACK", "RETREAT"]
@@ -76,7 +76,7 @@ def test_a_strategy_shows_what_it_does_and_what_it_tells() -> None:
     assert plain(first).startswith("c  It orders the last lieutenant to retreat")
 
 
-def test_what_nobody_would_believe_says_which_condition_fails() -> None:
+def test_a_rejected_forgery_names_the_failing_condition() -> None:
     session = played("synchronous/om", "tick")
     form = console(session, {"src": "l1"})
     assert form.fields[0].value == NOTHING

@@ -1,4 +1,4 @@
-"""Forms: what can be filled in, what is wrong with it, and the command that it comes to."""
+"""Forms: their fields, their validation, and the commands that they produce."""
 
 from collections.abc import Callable
 from typing import Any
@@ -46,7 +46,7 @@ def test_only_nodes_that_are_up_are_asked(session: Session) -> None:
         messages.ask(session, {})
 
 
-def test_each_wrong_field_says_what_is_wanted(session: Session) -> None:
+def test_each_invalid_field_has_an_error_message(session: Session) -> None:
     form = messages.forge(session, {"kind": "Accept"})
     values = form.values() | {"field.n": "nine", "dst": ""}
     problems = form.problems(values)
@@ -100,7 +100,7 @@ Make = Callable[[Session, dict[str, str]], Form]
         (messages.replay, {"id": "m2", "to": "a1"}, "replay m2 to=a1"),
     ],
 )
-def test_a_form_comes_to_a_command_that_can_be_done(
+def test_a_form_produces_a_valid_command(
     session: Session, make: Make, values: dict[str, str], command: str
 ) -> None:
     form = make(session, values)
@@ -108,7 +108,7 @@ def test_a_form_comes_to_a_command_that_can_be_done(
     session.do(form.command(form.values()))
 
 
-def test_the_form_of_a_crash_tells_which_step_it_may_cut_short(session: Session) -> None:
+def test_the_crash_form_names_the_step_that_it_cuts_short(session: Session) -> None:
     last = session.last()
     assert last is not None and last.pid
     just, later = (
@@ -136,7 +136,7 @@ def test_forms_after_a_fault_offer_its_repair(session: Session) -> None:
         (faults.clock, "this model has no clocks: timing is async"),
     ],
 )
-def test_a_form_that_makes_no_sense_now_says_why(session: Session, make: Any, why: str) -> None:
+def test_a_form_that_does_not_apply_says_why(session: Session, make: Any, why: str) -> None:
     with pytest.raises(BadInput, match=why):
         make(session, {})
 
@@ -165,7 +165,7 @@ def test_a_clock_is_set_by_a_rate_an_offset_or_to_the_right_time() -> None:
         assert form.spell(form.values()) == f"clock h1 {command}"
 
 
-def test_a_forgery_is_aimed_at_somebody_who_hears_its_kind_unless_another_is_chosen() -> None:
+def test_a_forgery_defaults_to_a_receiver_that_handles_its_kind() -> None:
     session = Session(load("commit/two_phase_commit"), {"participants": 3})
     first = messages.forge(session, {"kind": "Prepare"})
     assert (first.values()["src"], first.values()["dst"]) == ("c", "p3")
@@ -175,14 +175,14 @@ def test_a_forgery_is_aimed_at_somebody_who_hears_its_kind_unless_another_is_cho
     assert kept.values()["dst"] == "p1,p2"
 
 
-def test_a_forger_speaks_in_the_name_of_a_node_whose_keys_he_has() -> None:
+def test_a_forgery_defaults_to_a_byzantine_sender() -> None:
     session = Session(load("synchronous/sm"), {"n": 4})
     session.say("corrupt l2")
     assert messages.forge(session, {}).values()["src"] == "l2"
 
 
 @pytest.mark.parametrize("name", names())
-def test_whatever_is_forged_nothing_is_wrong_with_what_stands_in_the_form_at_first(
+def test_the_defaults_of_every_forge_form_are_valid(
     name: str,
 ) -> None:
     session = Session(load(name))
@@ -200,13 +200,13 @@ def test_a_message_without_fields_can_not_be_edited() -> None:
         messages.edit(session, {}, prepare)
 
 
-def test_what_is_not_signed_is_told_how_that_is_written() -> None:
+def test_an_unsigned_value_gets_a_hint_on_the_syntax() -> None:
     form = messages.forge(Session(load("synchronous/sm")), {})
     problems = form.problems(form.values() | {"field.order": "RETREAT"})
     assert problems == {"field.order": "RETREAT is not a signed value, as in Signed(A, p1)"}
 
 
-def test_nodes_links_and_timers_are_offered_in_the_order_in_which_one_looks_for_them() -> None:
+def test_nodes_links_and_timers_are_offered_in_natural_order() -> None:
     session = Session(load("consensus/paxos"), {"proposers": 11, "acceptors": 11})
     for pid in ("p10", "p2", "p1"):
         session.say(f"ask {pid} Propose value=A")
@@ -219,7 +219,7 @@ def test_nodes_links_and_timers_are_offered_in_the_order_in_which_one_looks_for_
     assert faults.recover(session, {}).fields[0].choices == ("a2", "a10")
 
 
-def test_a_forger_begins_with_what_was_ever_signed_if_something_was() -> None:
+def test_a_signed_field_defaults_to_an_existing_signature() -> None:
     session = Session(load("synchronous/sm"))
     assert messages.forge(session, {}).values()["field.order"] == "Signed(A, c)"
     for line in ("ask c Command value=ATTACK", "tick", "deliver Order c>*", "tick", "drop * *>*"):

@@ -1,4 +1,4 @@
-"""Lines to begin from can be carried out as they are, in every protocol."""
+"""Command templates are valid as they stand, in every protocol."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from playground.simulation.simulate import workload
 
 
 @pytest.mark.parametrize("name", catalog.names())
-def test_every_line_to_begin_from_makes_sense(name: str) -> None:
+def test_every_template_is_valid(name: str) -> None:
     session = Session(catalog.load(name))
     for line in workload(session):
         session.say(line)
@@ -27,7 +27,7 @@ def test_every_line_to_begin_from_makes_sense(name: str) -> None:
                 condition = read(session, line.removeprefix("until "))
                 assert " == " not in line or condition.holds(session.state), line
             else:
-                session.refusal(line)  # raises BadInput for what makes no sense
+                session.refusal(line)  # raises BadInput for an invalid command
 
 
 def test_a_condition_may_be_about_a_layer() -> None:
@@ -58,7 +58,7 @@ def test_messages_of_a_kind_and_of_a_node_are_offered_together(paxos: Session) -
     assert list(completions(paxos, "drop * ")) == ["drop * p1>*", "drop * *>*"]
 
 
-def test_a_line_that_is_begun_is_completed_also_with_what_is_seldom_wanted(
+def test_completion_includes_rarely_used_arguments(
     paxos: Session,
 ) -> None:
     paxos.say("crash a1")

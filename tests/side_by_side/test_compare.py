@@ -43,7 +43,7 @@ def opened(tmp_path: Path, source: str = SCRIPT, lanes: list[str] | None = None)
 
 
 @pytest.mark.parametrize("name", comparisons.names())
-def test_every_comparison_that_ships_comes_out_as_it_says(name: str) -> None:
+def test_every_bundled_comparison_meets_its_expectations(name: str) -> None:
     side_by_side = SideBySide(comparisons.find(name))
     rows = list(side_by_side.play())
     compared = [e for row in rows for e in row.expectations] + side_by_side.end()
@@ -59,7 +59,7 @@ def test_each_lane_has_its_own_words_and_may_have_none(tmp_path: Path) -> None:
     assert dict(second.views["2PC"].goals)["decided"] == "blocked"
 
 
-def test_what_a_lane_refuses_is_seen_and_stops_nothing(tmp_path: Path) -> None:
+def test_a_refusal_in_one_lane_is_shown_and_stops_nothing(tmp_path: Path) -> None:
     _, second = opened(tmp_path).play()
     [why] = second.views["2PC"].refused
     assert why.startswith("unknown input 'Propose'")
@@ -71,7 +71,7 @@ def test_lanes_are_chosen_by_name_or_protocol(tmp_path: Path) -> None:
     assert list(side_by_side.sessions) == ["Paxos", "2PC"]
 
 
-def test_the_tour_through_a_partition_tells_which_clients_are_not_served() -> None:
+def test_the_cap_tour_shows_which_clients_are_waiting() -> None:
     tour = list(SideBySide(comparisons.find("cap_tour")).play())
     served = [
         {name: view.partition_status.waiting for name, view in row.views.items()} for row in tour
@@ -86,7 +86,7 @@ def test_the_tour_through_a_partition_tells_which_clients_are_not_served() -> No
     assert all("atomic" in cut_off[name].broken for name in others)
 
 
-def test_the_tour_tells_who_was_served_and_told_right_before_during_and_after_the_cut() -> None:
+def test_the_cap_tour_shows_availability_and_consistency_in_each_phase() -> None:
     tour = list(SideBySide(comparisons.find("cap_tour")).play())
     told = {
         name: [
@@ -128,8 +128,8 @@ begin = "ask c1 Write value=A"
 """
 
 
-def test_a_lane_of_ones_own_stands_beside_those_of_another_file(tmp_path: Path) -> None:
-    """A mistake is told with its place: here, a word that the lane does not have."""
+def test_a_custom_lane_can_join_those_of_another_file(tmp_path: Path) -> None:
+    """An error names its location: here, a `$word` that the lane does not define."""
     path = tmp_path / "mine.toml"
     others = ("write_left", "write_right", "read_left", "read_right", "again")
     lines = "".join(f'{word} = ""\n' for word in others)
@@ -145,7 +145,7 @@ def test_a_lane_of_ones_own_stands_beside_those_of_another_file(tmp_path: Path) 
     assert [*SideBySide(path).sessions][-2:] == ["Paxos (CP)", "two copies"]
 
 
-def test_a_side_on_which_nobody_was_asked_is_neither_available_nor_not() -> None:
+def test_a_side_without_requests_has_no_availability_verdict() -> None:
     session = Session(catalog.load("registers/abd_mwmr"))
     for line in ("ask w1 Write value=A", "finish", "cut {w1,S1,S2} | {r1,r2,w2,S3}"):
         session.say(line)
@@ -154,7 +154,7 @@ def test_a_side_on_which_nobody_was_asked_is_neither_available_nor_not() -> None
     assert [name for name, _ in phases([partition_status(session)])] == ["side 1", "side 2"]
 
 
-def test_a_replicated_service_is_judged_like_a_register_if_it_is_one() -> None:
+def test_a_replicated_register_service_is_checked_like_a_register() -> None:
     *_, split, elected, read, _ = SideBySide(comparisons.find("cap_paxos")).play()
     sides = [
         [status.verdict for status in row.views["Multi-Paxos"].partition_status.totals]
@@ -168,7 +168,7 @@ def test_a_replicated_service_is_judged_like_a_register_if_it_is_one() -> None:
     ]
 
 
-def test_a_client_that_was_down_waits_for_nothing_and_other_objects_are_not_judged() -> None:
+def test_a_crashed_client_is_not_waiting_and_other_objects_are_not_checked() -> None:
     protocol = catalog.load("replication/state_machine")
     session = Session(protocol, {"object": "register"})
     for line in ("ask c1 Call f=write value=1", "ask c2 Call f=read", "crash c1", "recover c1"):
@@ -194,7 +194,7 @@ BAD = [
 
 
 @pytest.mark.parametrize(("source", "where", "sentence"), BAD, ids=[b[2] for b in BAD])
-def test_a_mistake_is_told_with_its_place(
+def test_an_error_names_its_location(
     tmp_path: Path, source: str, where: str, sentence: str
 ) -> None:
     with pytest.raises(BadInput) as error:
@@ -202,7 +202,7 @@ def test_a_mistake_is_told_with_its_place(
     assert where in str(error.value) and sentence in str(error.value)
 
 
-def test_a_lane_that_is_not_there_is_told(tmp_path: Path) -> None:
+def test_unknown_duplicate_and_single_lanes_are_refused(tmp_path: Path) -> None:
     with pytest.raises(BadInput, match="did you mean Paxos"):
         opened(tmp_path, lanes=["2PC", "Paxoss"])
     with pytest.raises(BadInput, match="lane Paxos appears twice"):
@@ -245,7 +245,7 @@ def test_a_scenario_is_played_on_other_protocols_as_well() -> None:
         (f"{FAULTS}crahs p1\n", ["paxos", "om"], "faults.txt:6: unknown command 'crahs'"),
     ],
 )
-def test_a_bad_script_without_lanes_is_told_in_a_sentence(
+def test_a_bad_script_without_lanes_is_refused_with_a_reason(
     tmp_path: Path, source: str, lanes: list[str], sentence: str
 ) -> None:
     path = tmp_path / "faults.txt"
@@ -272,7 +272,7 @@ do = ["step", "seed $seed random 2000", "step"]
 """
 
 
-def test_a_turn_that_is_stopped_ends_after_as_many_steps_in_all_lanes(tmp_path: Path) -> None:
+def test_a_stopped_turn_ends_at_the_same_step_in_all_lanes(tmp_path: Path) -> None:
     two = opened(tmp_path, TWO)
     turning = two.begin()
     while turning.done < 500:
@@ -291,7 +291,7 @@ def test_a_turn_that_is_stopped_ends_after_as_many_steps_in_all_lanes(tmp_path: 
     assert two.back() and two.sessions["7"].state.step == 0
 
 
-def test_parts_of_a_turn_come_to_the_same_as_all_of_it(tmp_path: Path) -> None:
+def test_a_turn_in_slices_equals_a_turn_at_once(tmp_path: Path) -> None:
     parts, whole = opened(tmp_path, TWO), opened(tmp_path, TWO)
     turning = parts.begin()
     while not turning.over:
@@ -304,7 +304,7 @@ def test_parts_of_a_turn_come_to_the_same_as_all_of_it(tmp_path: Path) -> None:
         assert own.state == session.state and own.ends() == session.ends() == [1, 2001, 2002]
 
 
-def test_a_lane_in_which_a_run_can_not_be_taken_has_not_begun_it(tmp_path: Path) -> None:
+def test_a_run_that_fails_in_one_lane_leaves_that_lane_unchanged(tmp_path: Path) -> None:
     (tmp_path / "failing.py").write_text(FAILING, encoding="utf-8")
     source = TWO.replace("detectors/heartbeat", "./failing.py", 1).replace('"step", ', '"$ask", ')
     source = source.replace('"7" }', '"7", ask = "ask a Start" }')

@@ -1,4 +1,4 @@
-"""Where lanes differ is said in a few words."""
+"""The differences between lanes are summarized briefly."""
 
 from itertools import islice
 
@@ -13,7 +13,7 @@ def after(name: str, steps: int) -> list[str]:
     return [*map(plain, differences(row))]
 
 
-def test_verdicts_that_differ_are_all_that_is_said() -> None:
+def test_only_the_differing_verdicts_are_listed() -> None:
     abd, causal, *_ = after("cap_tour", 5)
     assert abd == "ABD (CP): w1, r1 wait"
     assert causal == "Causal store (AP): Regular Register, Linearizability violated"

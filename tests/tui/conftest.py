@@ -1,4 +1,4 @@
-"""Every test of the screen has its own data folder, and leaves none behind."""
+"""Fixtures that give every screen test its own temporary data folder and skip needless work."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def patient_pilots(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
 
 @pytest.fixture
 def every_frame() -> None:
-    """For tests in which each frame is drawn, as it would be on a terminal."""
+    """Draw every frame, as a terminal would."""
 
 
 _parsed: dict[object, list[RuleSet]] = {}
@@ -31,7 +31,7 @@ _parsed: dict[object, list[RuleSet]] = {}
 
 @pytest.fixture(autouse=True)
 def parsed_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Apps share their style sheets, and child processes their byte code."""
+    """Share parsed style sheets between apps, and byte code between child processes."""
     parse = Stylesheet._parse_rules
 
     def remembered(sheet: Stylesheet, *source: Any, **how: Any) -> list[RuleSet]:
@@ -46,7 +46,7 @@ def parsed_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def short_parts(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Little work counts as long, and little of it is done between two keys."""
+    """Make even short tasks show a progress dialog, and run them in small slices."""
     monkeypatch.setattr(long_run_screen, "SHORT", 0.05)
     monkeypatch.setattr(long_run_screen, "PART", 0.02)
     monkeypatch.setattr(long_run_screen, "PAUSE", 0.002)
@@ -54,20 +54,20 @@ def short_parts(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def valence(monkeypatch: pytest.MonkeyPatch) -> None:
-    """For tests during which it is found out which decisions are still possible."""
+    """Enable the valence computation."""
     monkeypatch.setattr(deciding, "LONGEST", 150)  # a busy machine finds the same answer
 
 
 @pytest.fixture(autouse=True)
 def no_valence(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
-    """For all others, as it takes a process of its own that works as long as the whole test."""
+    """Disable the valence by default, because its process would run throughout the test."""
     if "valence" not in request.fixturenames:
         monkeypatch.setattr(deciding, "IDLE", 3600)
 
 
 @pytest.fixture(autouse=True)
 def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Where journals and crash files go."""
+    """Return the temporary folder for journals and crash reports."""
     for name in ("XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME", "XDG_CACHE_HOME", "HOME"):
         monkeypatch.setenv(name, str(tmp_path))
     monkeypatch.chdir(tmp_path)

@@ -28,7 +28,7 @@ DUEL = "consensus/px_duel"
 
 
 def on_screen(test: Callable[P, Awaitable[None]]) -> Callable[P, None]:
-    """Runs an async test."""
+    """Run an async test in its own event loop."""
 
     @functools.wraps(test)
     def run(*args: P.args, **kwargs: P.kwargs) -> None:
@@ -41,7 +41,7 @@ def on_screen(test: Callable[P, Awaitable[None]]) -> Callable[P, None]:
 
 
 class Driver:
-    """The screen, as its user has it."""
+    """The screen from the user's point of view."""
 
     def __init__(self, app: Playground, pilot: Pilot[int]) -> None:
         self.app = app
@@ -76,12 +76,12 @@ class Driver:
         await self.pilot.pause()
 
     async def begin(self, key: str) -> None:
-        """Press a key that leads to something long, and wait only until that is under way."""
+        """Press a key that starts a long task, and wait only until its progress dialog appears."""
         self.app.simulate_key(key)
         await self.until(lambda: self.where == "LongRunScreen" and " of " in self.text())
 
     async def type(self, text: str) -> None:
-        """Into what has the focus, all at once, which is quicker than key by key."""
+        """Set the focused input's text at once, which is faster than pressing keys."""
         focused = self.app.focused
         assert isinstance(focused, Input)
         focused.value = text
@@ -89,13 +89,13 @@ class Driver:
         await self.pilot.pause()
 
     async def command(self, line: str) -> None:
-        """By the command line."""
+        """Execute a command through the command line."""
         await self.press("colon")
         await self.type(line)
         await self.press("enter")
 
     async def until(self, so: Callable[[], object], seconds: float = 150) -> None:
-        """Waits for what comes from another process."""
+        """Wait for a condition, such as a result from another process."""
         end = monotonic() + seconds
         while not so():
             assert monotonic() < end, self.text()
@@ -103,16 +103,16 @@ class Driver:
         await self.pilot.pause()
 
     def text(self) -> str:
-        """What is to be read on the screen."""
+        """Return the text on the screen."""
         visible_screen_stack.set(self.app._background_screens)  # they show through a dialog
         return "\n".join(s.text for s in self.app.screen._compositor.render_strips())
 
     def notices(self) -> str:
-        """Every notice that is up."""
+        """Return the text of all visible notifications."""
         return "\n".join(n.message for n in self.app._notifications)
 
     def log(self) -> list[str]:
-        """The commands that stand in the log."""
+        """Return the commands in the log."""
         from playground.text.styled_text import plain
         from playground.tui.widgets.prose import Log
 
@@ -124,13 +124,13 @@ class Driver:
 async def playing(
     name: str = DUEL, size: tuple[int, int] = (120, 40), until: int | None = 0
 ) -> AsyncIterator[Driver]:
-    """A scenario or protocol on the screen; from its beginning, if nothing else is said."""
+    """Open a scenario or protocol on the screen, by default at its start."""
     async with starting(Playground(opened=OpenSession.open(name, until)), size) as driver:
         yield driver
 
 
 def contents(path: Path) -> Playground:
-    """The parts of a course."""
+    """Return an app that shows a course's table of contents."""
     return Playground(first=lambda: Contents(CoursePlace(load(path))))
 
 

@@ -1,4 +1,4 @@
-"""Waiting for an app that a test drives."""
+"""Waits for an app under test to become idle."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ import textual.pilot
 from textual._compositor import Compositor
 
 SOON = 0.06
-"""Seconds: a timer that goes off within them is waited for, as those that draw do."""
+"""Timers due within this many seconds, such as those for drawing, are waited for."""
 
 MOST = 5
-"""Timers that are waited for, as some go off for ever."""
+"""The most timers to wait for, since some repeat forever."""
 
 
 class Clock:
@@ -32,17 +32,16 @@ clock = Clock()
 
 
 async def idle(min_sleep: float = 0, max_sleep: float = 1.0) -> None:
-    """Until everything that runs here only waits, but for `max_sleep` seconds of work at most.
+    """Wait until the event loop is idle, for at most `max_sleep` seconds of CPU time.
 
-    Stands for Textual's function of the same shape, which looks at how much the process works: on a
-    busy machine it takes one that is not given the processor for one that has nothing to do, and on
-    an idle one it sleeps although nothing is to come.
+    Replaces Textual's function, which measures CPU use: on a busy machine it mistakes a descheduled
+    process for an idle one, and on an idle machine it sleeps needlessly.
     """
     loop = asyncio.get_running_loop()
-    ready = vars(loop)["_ready"]  # what is to be called next
+    ready = vars(loop)["_ready"]  # the pending callbacks
     begun, waited = process_time(), 0
     while process_time() - begun < max_sleep:
-        await asyncio.sleep(0)  # what woke up together with this has had its turn
+        await asyncio.sleep(0)  # let the other ready tasks run
         if ready:
             continue
         pause = _next_timer(loop)
@@ -53,7 +52,7 @@ async def idle(min_sleep: float = 0, max_sleep: float = 1.0) -> None:
 
 
 def be_patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """After each key pilots wait until the app has nothing left to do, however busy the machine."""
+    """Make pilots wait after each key until the app is idle, however busy the machine is."""
     for module in (textual.app, textual.pilot):
         monkeypatch.setattr(module, "wait_for_idle", idle)
     monkeypatch.setattr(asyncio.BaseEventLoop, "time", clock)
@@ -61,7 +60,7 @@ def be_patient(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def paint_on_demand(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Without a terminal nobody sees a frame; what a test reads of the screen is drawn for it."""
+    """Skip drawing frames; the screen is rendered only when a test reads it."""
     monkeypatch.setattr(Compositor, "render_update", _forget)
 
 
@@ -76,6 +75,6 @@ _render = Compositor.render_update
 
 
 def _next_timer(loop: Any) -> float:
-    """Seconds until the next one goes off."""
+    """Return the seconds until the next timer fires."""
     due = (timer.when() for timer in loop._scheduled if not timer.cancelled())
     return max(0, min(due, default=float("inf")) - loop.time())

@@ -1,5 +1,4 @@
-"""Whatever is pressed, and whenever the terminal gets another size, the screen goes on; and the
-present is what its history says."""
+"""The screen survives any keys and resizes, and its state always matches its history."""
 
 from __future__ import annotations
 
@@ -16,7 +15,7 @@ from tests.tui.driver import DUEL, Driver, on_screen, playing
 pytestmark = pytest.mark.usefixtures("valence", "every_frame")
 
 LEAVING = {"q", "ctrl+q", "m", "N", "ctrl+s", "w", "ctrl+p"}
-"""These end the session, write files, or open what is Textual's."""
+"""Keys that end the session, write files, or open Textual's palette."""
 
 MORE = ("up", "down", "left", "right", "tab", "shift+tab", "home", "end", "escape", "enter", "A",
         "1", "5", "comma", "equals_sign", "left_curly_bracket")  # fmt: skip
@@ -27,7 +26,7 @@ NAMES = (DUEL, *names())
 SIZES = ((120, 40), (80, 24), (200, 60), (40, 12))
 
 Gesture = str | tuple[int, int]
-"""A key, or the size that the terminal gets."""
+"""A key, or a new terminal size."""
 
 GESTURES: tuple[Gesture, ...] = (*KEYS, *SIZES)
 
@@ -53,7 +52,7 @@ async def survives(d: Driver, gestures: list[Gesture]) -> None:
     st.sampled_from(SIZES),
 )
 @on_screen
-async def test_no_keys_end_the_screen(
+async def test_random_keys_do_not_crash_the_screen(
     gestures: list[Gesture], name: str, size: tuple[int, int]
 ) -> None:
     async with playing(name, size) as d:
@@ -69,7 +68,7 @@ async def test_no_keys_end_the_screen(
     st.sampled_from(SIZES),
 )
 @on_screen
-async def test_ten_thousand_keys_do_not_end_the_screen(
+async def test_ten_thousand_random_keys_do_not_crash_the_screen(
     gestures: list[Gesture], name: str, size: tuple[int, int]
 ) -> None:
     async with playing(name, size) as d:

@@ -1,4 +1,4 @@
-"""The command line of the play screen: corrected, completed, remembered."""
+"""The play screen's command line: errors, completion, history and pasting."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from tests.tui.driver import on_screen, playing
 
 
 @on_screen
-async def test_a_wrong_line_stays_to_be_corrected() -> None:
+async def test_an_invalid_command_stays_open_for_correction() -> None:
     async with playing() as d:
         await d.press("colon")
         await d.type("delivr m7")
@@ -21,7 +21,7 @@ async def test_a_wrong_line_stays_to_be_corrected() -> None:
 
 
 @on_screen
-async def test_a_line_that_is_not_all_is_told_how_it_may_go_on_here() -> None:
+async def test_an_incomplete_command_gets_a_suggestion_for_this_protocol() -> None:
     async with playing("commit/two_phase_commit") as d:
         for said, more in (("fire c", "VoteTimeout"), ("deliver Prepare", "c>p1")):
             assert d.play.commands.execute(said) == f"{said!r} is incomplete; try '{said} {more}'"
@@ -40,7 +40,7 @@ async def test_a_line_is_completed_and_remembered() -> None:
 
 
 @on_screen
-async def test_a_line_that_was_begun_is_still_there_below_the_earlier_ones() -> None:
+async def test_an_unfinished_command_survives_browsing_the_history() -> None:
     async with playing() as d:
         await d.command("crash a1")
         await d.press("colon")
@@ -52,7 +52,7 @@ async def test_a_line_that_was_begun_is_still_there_below_the_earlier_ones() -> 
 
 
 @on_screen
-async def test_what_could_be_typed_stands_below_what_is_typed() -> None:
+async def test_completions_appear_below_the_command_line() -> None:
     async with playing() as d:
         await d.press("space", "colon")
         assert "esc closes" in d.text().splitlines()[-1]
@@ -82,7 +82,7 @@ async def test_the_name_of_an_action_can_be_typed() -> None:
 
 
 @on_screen
-async def test_lines_that_are_pasted_are_done_one_after_the_other_and_undone_together() -> None:
+async def test_pasted_commands_run_in_order_and_are_undone_together() -> None:
     async with playing() as d:
         await d.press("space", "colon")
         there = d.step
@@ -95,12 +95,12 @@ async def test_lines_that_are_pasted_are_done_one_after_the_other_and_undone_tog
         await d.press("U")
         assert d.step == there
         d.play.commands.act("redo 3")
-        d.play.commands.undo_command()  # together, also when they were done again
+        d.play.commands.undo_command()  # still one command after a redo
         assert d.step == there
 
 
 @on_screen
-async def test_lines_that_are_pasted_may_lead_back_or_far() -> None:
+async def test_pasted_commands_may_undo_or_start_a_long_run() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.press("space", "space", "colon")
         d.app.post_message(Paste("undo\nundo"))
@@ -116,7 +116,7 @@ async def test_lines_that_are_pasted_may_lead_back_or_far() -> None:
 
 
 @on_screen
-async def test_what_is_pasted_into_any_pane_comes_to_the_command_line() -> None:
+async def test_text_pasted_into_any_pane_goes_to_the_command_line() -> None:
     async with playing() as d:
         await d.press("space", "3")
         d.app.post_message(Paste(" \n"))
@@ -131,7 +131,7 @@ async def test_what_is_pasted_into_any_pane_comes_to_the_command_line() -> None:
 
 
 @on_screen
-async def test_one_line_that_is_pasted_can_be_changed_before_it_is_done() -> None:
+async def test_a_single_pasted_command_can_be_edited_before_it_runs() -> None:
     async with playing() as d:
         await d.press("space", "colon")
         d.app.post_message(Paste("drop m8\n"))

@@ -1,4 +1,4 @@
-"""The split screen: one script on several protocols."""
+"""The comparison screen, which runs one script on several protocols."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ def beside(name: str = "cap_tour") -> Playground:
 
 
 def steps(d: Driver) -> list[int]:
-    """At which step each lane is."""
+    """Return the step number of each lane."""
     screen = d.app.screen
     assert isinstance(screen, Compare)
     return [session.state.step for session in screen.side_by_side.sessions.values()]
 
 
 async def go_on(d: Driver, count: int) -> None:
-    """So many steps of the script, and the answers to what they ask."""
+    """Take `count` steps of the script, revealing the answers to their questions."""
     for _ in range(count):
         await d.press("space")
         if "shows the answer" in d.text():
@@ -39,14 +39,14 @@ async def go_on(d: Driver, count: int) -> None:
 
 
 def said(d: Driver) -> list[str]:
-    """All but the diagrams, which scroll."""
+    """Return the screen's text without the diagrams, which scroll."""
     lines = d.text().splitlines()
     diagram = next(i for i, line in enumerate(lines) if "space-time" in line)
     return lines[:diagram]
 
 
 @on_screen
-async def test_each_side_of_the_cut_is_told_available_and_consistent() -> None:
+async def test_each_side_of_a_partition_shows_availability_and_consistency() -> None:
     async with starting(beside()) as d:
         assert "space starts the script" in d.text() and "Nothing has happened yet" in d.text()
         await go_on(d, 3)
@@ -88,7 +88,7 @@ async def test_a_typed_line_goes_to_all_lanes_and_is_undone() -> None:
 
 
 @on_screen
-async def test_a_line_that_all_lanes_refuse_is_told_and_changes_nothing() -> None:
+async def test_a_command_that_all_lanes_refuse_is_reported_and_changes_nothing() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space")
         before = steps(d)
@@ -100,7 +100,7 @@ async def test_a_line_that_all_lanes_refuse_is_told_and_changes_nothing() -> Non
 
 
 @on_screen
-async def test_what_could_be_typed_stands_below_what_is_typed() -> None:
+async def test_completions_appear_below_the_command_line() -> None:
     async with starting(beside()) as d:
         await d.press("colon")
         await d.type("cra")
@@ -117,7 +117,7 @@ async def test_the_script_ends_and_says_so() -> None:
 
 
 @on_screen
-async def test_a_lane_is_played_on_by_itself_and_left_as_it_was() -> None:
+async def test_opening_a_lane_leaves_the_comparison_unchanged() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space", "3", "enter")
         await d.pilot.pause()
@@ -137,7 +137,7 @@ async def test_a_lane_is_played_on_by_itself_and_left_as_it_was() -> None:
 
 
 @on_screen
-async def test_a_lane_that_is_played_on_can_be_resumed() -> None:
+async def test_an_opened_lane_can_be_resumed() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await d.press("space", "space", "3", "enter", "s")
         await d.pilot.pause()
@@ -148,7 +148,7 @@ async def test_a_lane_that_is_played_on_can_be_resumed() -> None:
 
 
 @on_screen
-async def test_esc_stops_a_long_run_after_as_many_steps_in_all_lanes() -> None:
+async def test_esc_stops_a_long_run_at_the_same_step_in_all_lanes() -> None:
     async with starting(beside("three_generals")) as d:
         await d.press("space")
         before = steps(d)
@@ -228,7 +228,7 @@ async def test_what_is_typed_is_completed_for_all_lanes() -> None:
 
 
 @on_screen
-async def test_what_is_for_one_lane_only_is_told_so() -> None:
+async def test_single_lane_commands_are_refused_with_advice() -> None:
     async with starting(beside()) as d:
         await d.press("space")
         there = steps(d)
@@ -243,7 +243,7 @@ async def test_what_is_for_one_lane_only_is_told_so() -> None:
 
 
 @on_screen
-async def test_more_of_the_chosen_lane_is_seen_by_keys() -> None:
+async def test_keys_scroll_the_selected_lane() -> None:
     async with starting(beside(), (120, 23)) as d:
         await d.press("space")
         assert "S5 ▸value A" not in d.text()
@@ -260,7 +260,7 @@ async def test_diagrams_are_shown_only_where_all_their_nodes_fit() -> None:
 
 
 @on_screen
-async def test_no_notice_covers_an_end_as_the_script_says_it_and_what_is_told_is_copied() -> None:
+async def test_an_expected_end_shows_no_warning_and_the_narration_can_be_copied() -> None:
     async with starting(beside("coordinator_dies")) as d:
         await go_on(d, 4)
         assert not d.notices()
@@ -275,7 +275,7 @@ async def test_no_notice_covers_an_end_as_the_script_says_it_and_what_is_told_is
 
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
-async def test_all_of_the_narration_is_in_sight_or_a_key_away(name: str) -> None:
+async def test_all_of_the_narration_is_visible_or_a_key_away(name: str) -> None:
     async with starting(beside(name)) as d:
         screen = d.app.screen
         narration, differences = screen.query_one("#story", Prose), screen.query_one("#differences")
@@ -306,7 +306,9 @@ KEYS = sorted({k for a in COMPARE for k in a.keys.split(",")} - {"q", "ctrl+q", 
     st.sampled_from(((120, 40), (80, 24), (40, 12))),
 )
 @on_screen
-async def test_no_keys_end_a_comparison(keys: list[str], name: str, size: tuple[int, int]) -> None:
+async def test_random_keys_do_not_crash_a_comparison(
+    keys: list[str], name: str, size: tuple[int, int]
+) -> None:
     async with starting(beside(name), size) as d:
         await d.press(*keys)
         assert d.app.is_running and d.app._exception is None, keys
@@ -317,7 +319,7 @@ async def test_no_keys_end_a_comparison(keys: list[str], name: str, size: tuple[
 
 
 @on_screen
-async def test_what_is_pasted_comes_to_the_command_line_of_all_lanes() -> None:
+async def test_pasted_text_goes_to_the_command_line_of_a_comparison() -> None:
     async with starting(beside()) as d:
         d.app.post_message(Paste("crash p1\n"))
         await d.until(lambda: ":crash p1" in d.text())

@@ -1,4 +1,4 @@
-"""The lecture of a comparison: its verdicts, votes, and the way on in a course."""
+"""Lecture mode for a comparison: verdicts, votes, followers and courses."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.tui.driver import contents, on_screen, starting
 async def test_verdicts_fill_the_screen_and_the_audience_votes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(long_run_screen, "soon", lambda _: False)  # as where steps take long
+    monkeypatch.setattr(long_run_screen, "soon", lambda _: False)  # as if steps were slow
     async with starting(Playground(lanes=SideBySide(find("cap_tour"))), (80, 24)) as d:
         await d.press("L")
         for number in (1, 2):
@@ -29,7 +29,7 @@ async def test_verdicts_fill_the_screen_and_the_audience_votes(
             await d.until(lambda number=number: f"{number} of 8" in d.text())  # type: ignore[misc]
         await d.press("1", "1")
         assert "A client on each side now writes." in d.text() and "▇▇ 2" in d.text()
-        assert "side 1" not in d.text()  # nobody has asked anything since the cut
+        assert "side 1" not in d.text()  # no request since the partition
         await d.press("space")
         assert "✓  two" in d.text() and "2 of 8" in d.text()
         await d.press("pageup")
@@ -39,7 +39,7 @@ async def test_verdicts_fill_the_screen_and_the_audience_votes(
 
 
 @on_screen
-async def test_a_lecture_goes_on_in_the_next_part_of_a_course() -> None:
+async def test_a_lecture_continues_in_the_next_part_of_a_course() -> None:
     part = '[[part]]\nminutes = 1\nplay = "{}"\n'
     page = '[[part]]\nminutes = 1\ntitle = "P"\ntext = "Read."\n'
     Path("c.toml").write_text(

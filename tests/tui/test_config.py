@@ -1,4 +1,4 @@
-"""What a user likes: other keys and another theme, from a file."""
+"""Key bindings and the theme from the user's config file."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def wish(text: str) -> Config:
 
 
 @on_screen
-async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
+async def test_remapped_keys_appear_in_the_footer_and_the_help() -> None:
     config = wish('theme = "playground-light"\n[keys]\n"message.drop" = "delete,X"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         assert d.app.theme == "playground-light"
@@ -45,7 +45,7 @@ async def test_keys_are_the_users_own_also_in_footer_and_help() -> None:
 
 
 @on_screen
-async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
+async def test_hints_name_the_remapped_keys() -> None:
     config = wish('[keys]\n"script.next" = "N"\n"time.undo" = "E"\n"node.ask" = "J"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         for words in (
@@ -61,8 +61,8 @@ async def test_what_the_screen_says_of_keys_is_about_the_users_own() -> None:
 
 
 @on_screen
-async def test_keys_are_known_by_their_place_and_however_a_terminal_names_them() -> None:
-    """On a Cyrillic keyboard, `ч` is where others have `x`; and ctrl+space often sends ctrl+@."""
+async def test_keys_work_in_other_layouts_and_terminal_encodings() -> None:
+    """On a Cyrillic keyboard, `ч` is in the position of `x`. Ctrl+space often sends ctrl+@."""
     config = wish('[keys]\n"run.step" = "ctrl+space"\n"time.undo" = "ctrl+alt+left"\n')
     async with starting(Playground(opened=OpenSession.open(DUEL, 0), config=config)) as d:
         await d.press("space", "ч")
@@ -72,11 +72,11 @@ async def test_keys_are_known_by_their_place_and_however_a_terminal_names_them()
         await d.press("alt+ctrl+left", "alt+ctrl+left")
         assert d.log()[-1] != "drop m7"
         await d.press("Ж", "ы")
-        assert ":ы" in d.text()  # text stays what it is
+        assert ":ы" in d.text()  # typed text is not translated
     REMAPPED.clear()
 
 
-def test_without_a_file_there_are_no_wishes() -> None:
+def test_without_a_file_the_config_is_empty() -> None:
     assert load() == Config() and keymap(load()) == {}
 
 
@@ -97,13 +97,13 @@ def test_without_a_file_there_are_no_wishes() -> None:
         ("[keys\n", "not valid TOML"),
     ],
 )
-def test_a_mistake_in_the_file_is_told_with_its_place(text: str, why: str) -> None:
+def test_a_config_error_names_its_location(text: str, why: str) -> None:
     with pytest.raises(BadInput) as error:
         keymap(wish(text))
     assert why in str(error.value) and "config.toml:" in str(error.value)
 
 
-def test_the_keys_that_move_through_lists_are_those_of_the_lists() -> None:
+def test_the_reserved_keys_match_the_list_bindings() -> None:
     bindings = [b for b in Scrolling.BINDINGS if isinstance(b, Binding)]
     assert {key for b in bindings for key in b.key.split(",")} == MOVING
 
@@ -152,7 +152,7 @@ async def test_keys_of_actions_need_no_quotation_marks_and_may_be_characters() -
 
 
 def test_a_letter_means_the_same_on_every_screen() -> None:
-    """But for b, with which presenter remotes blank the screen."""
+    """The exception is b, which presenter remotes send to blank the screen."""
     alike = {"picture": "maximise", "narration": "maximise", "auto": "run", "back": "undo"}
     alike["leave"] = "lecture"
     meanings: dict[str, set[str]] = {}
@@ -164,7 +164,7 @@ def test_a_letter_means_the_same_on_every_screen() -> None:
     assert [key for key, meant in meanings.items() if len(meant) > 1] == ["b"]
 
 
-def test_an_action_keeps_its_earlier_key_where_a_config_has_taken_the_present_one() -> None:
+def test_an_action_falls_back_to_its_earlier_key_if_a_config_takes_its_own() -> None:
     assert keymap(wish('[keys]\n"view.blank" = "H"\n')) == {"view.blank": "H", "view.notes": "n"}
     with pytest.raises(BadInput, match=r"n is already bound to view\.notes"):
         keymap(wish('[keys]\n"view.blank" = "n,H"\n'))

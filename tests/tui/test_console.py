@@ -1,11 +1,11 @@
-"""The traitor's console: how many keys a lie takes."""
+"""The traitor console needs few keys to equivocate."""
 
 import pytest
 
 from tests.tui.driver import on_screen, playing
 
 MOST = 6
-"""Keys of an equivocation, from the moment at which the protocol is opened."""
+"""The most key presses for an equivocation, counted from opening the protocol."""
 
 
 @pytest.mark.parametrize(
@@ -20,9 +20,7 @@ MOST = 6
     ],
 )
 @on_screen
-async def test_to_tell_each_something_else_takes_few_keys(
-    protocol: str, keys: tuple[str, ...]
-) -> None:
+async def test_equivocating_takes_few_keys(protocol: str, keys: tuple[str, ...]) -> None:
     assert len(keys) <= MOST
     async with playing(protocol) as d:
         await d.press(*keys)
@@ -31,5 +29,5 @@ async def test_to_tell_each_something_else_takes_few_keys(
         sent = [e for e in sent if type(e.message) is type(sent[0].message)]
         assert len({e.message for e in sent}) == 2 < 1 + len({e.dst for e in sent})
         assert d.session.outside() == []
-        await d.press("U")  # all of it is one gesture
+        await d.press("U")  # it is all one command
         assert not d.session.world.corrupt

@@ -1,4 +1,4 @@
-"""The space-time diagram: causes and consequences of the step that is chosen."""
+"""The space-time diagram: causal order, zooming and navigation."""
 
 from __future__ import annotations
 
@@ -11,17 +11,15 @@ from tests.tui.driver import Driver, on_screen, playing
 
 
 def sign(d: Driver, step: int) -> str:
-    """What stands beside the number of a step."""
+    """Return the symbol beside a step's number."""
     return plain(d.play.query_one(SpaceTime).line(step - 1))[5]
 
 
 @on_screen
-async def test_what_could_have_caused_the_chosen_step_and_what_it_may_have_caused_is_marked() -> (
-    None
-):
+async def test_the_causes_and_effects_of_the_selected_step_are_marked() -> None:
     async with playing(size=(120, 44)) as d:
         await d.press("space", "space", "space", "space")
-        assert not set("◆↑") & set(d.text())  # while the keys go to the queue
+        assert not set("◆↑") & set(d.text())  # while the queue has focus
         await d.press("3")
         assert "   8◆" in d.text()  # at once
         await d.press("2")
@@ -58,13 +56,13 @@ async def test_vector_clocks_are_shown_on_demand() -> None:
 
 
 @on_screen
-async def test_from_further_away_a_row_stands_for_many_steps_and_enter_travels_there() -> None:
+async def test_a_zoomed_out_row_covers_many_steps_and_enter_goes_there() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("run fifo 6", "crash a1", "run fifo 30"):
             d.play.commands.execute(line)
         await d.press("3", "left_parenthesis")
         assert "×10" in d.text() and "a1 crashes" in d.text()
-        assert sign(d, 4) == "◆" and sign(d, 1) == " "  # the row of the present, the last one
+        assert sign(d, 4) == "◆" and sign(d, 1) == " "  # the current row is the last
         await d.press("home", "enter")
         assert d.step == 10
         await d.press("left_parenthesis", "left_parenthesis")
@@ -98,7 +96,7 @@ async def test_a_click_on_the_bar_below_the_diagram_travels() -> None:
 
 
 @on_screen
-async def test_a_row_is_drawn_anew_for_a_wider_screen() -> None:
+async def test_a_row_is_redrawn_for_a_wider_screen() -> None:
     steps = ("s",) * 9
     async with playing("commit/two_phase_commit", (140, 40)) as d:
         await d.press(*steps)
@@ -122,16 +120,16 @@ async def test_the_frame_says_so_if_there_are_more_lanes_than_can_be_seen(tmp_pa
         await d.press(*["ctrl+right"] * 3)
         assert "^→ more lanes" not in d.text() and "p20" in d.text()
         assert "│        p4  p5 " in d.text()
-        assert "│ ▸   3◆ " in d.text()  # which step it is stays in sight
-        assert f"│{'':78}│" in d.text()  # and the frame where it is
+        assert "│ ▸   3◆ " in d.text()  # the step number stays visible
+        assert f"│{'':78}│" in d.text()  # the frame stays in place
         await d.press(*["ctrl+right"] * 6)
-        assert re.search(r"│ {8}p\d+ +p\d+ ", d.text())  # no name of a node is cut
+        assert re.search(r"│ {8}p\d+ +p\d+ ", d.text())  # no node name is truncated
         await d.press(*["ctrl+left"] * 9)
         assert "│        p1  p2 " in d.text()
 
 
 @on_screen
-async def test_where_no_clocks_can_be_shown_a_key_says_why() -> None:
+async def test_the_clocks_key_explains_why_a_zoomed_diagram_has_none() -> None:
     async with playing("consensus/paxos") as d:
         d.play.commands.execute("run fifo 20")
         await d.press("3", "left_parenthesis", "V")
@@ -139,7 +137,7 @@ async def test_where_no_clocks_can_be_shown_a_key_says_why() -> None:
 
 
 @on_screen
-async def test_the_bar_below_is_a_slider_that_travels_where_it_is_let_go() -> None:
+async def test_the_bar_is_a_slider_that_goes_to_where_it_is_released() -> None:
     async with playing("consensus/paxos") as d:
         d.play.commands.execute("run fifo 20")
         diagram = d.play.query_one(SpaceTime)

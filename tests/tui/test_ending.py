@@ -1,4 +1,4 @@
-"""How the app, and a run, ends: by a key, a signal, or a bug.  A real terminal each time."""
+"""How the app exits on a key, a signal or an internal error, tested on a real terminal."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ WriterThread.run = some
 from playground.tui import signals
 signals.GRACE = 0.2
 """
-"""What writes to the terminal ends, as it does when that is closed."""
+"""Ends the writer thread, as happens when the terminal is closed."""
 
 
 def start(
@@ -52,7 +52,7 @@ def start(
     resume: bool = False,
     until: int | None = None,
 ) -> pexpect.spawn[str]:
-    """The app on a terminal of its own."""
+    """Start the app on its own pseudo-terminal."""
     until = 0 if name == "consensus/px_duel" else until  # from its beginning
     script = RUN.format(name=name, before=before, resume=resume, until=until)
     root = str(Path(__file__).parents[2])
@@ -65,14 +65,14 @@ def start(
 
 
 def ended(child: pexpect.spawn[str]) -> tuple[str, int | None]:
-    """What it printed to the end, and its exit status."""
+    """Return the app's remaining output and its exit status."""
     child.expect(pexpect.EOF)
     child.close()
     return child.before or "", child.exitstatus
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_gives_the_terminal_back(number: signal.Signals) -> None:
+def test_a_signal_restores_the_terminal(number: signal.Signals) -> None:
     child = start()
     child.expect_exact("narration")
     child.kill(number)
@@ -82,7 +82,7 @@ def test_a_signal_gives_the_terminal_back(number: signal.Signals) -> None:
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_also_ends_an_app_that_waits_for_a_terminal_that_is_gone(
+def test_a_signal_ends_an_app_that_is_blocked_on_a_closed_terminal(
     number: signal.Signals,
 ) -> None:
     child = start("detectors/heartbeat", before=GONE)
@@ -121,7 +121,7 @@ def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
     assert (tmp_path / "copied").read_text() == "Accept p1>a1 n=(1,p1) value=A"
 
 
-def test_a_bug_is_written_down_and_told_in_one_line(home: Path) -> None:
+def test_an_internal_error_writes_a_crash_report_and_prints_one_line(home: Path) -> None:
     child = start(before=BROKEN)
     child.expect_exact("narration")
     child.send(" ")
@@ -134,7 +134,7 @@ def test_a_bug_is_written_down_and_told_in_one_line(home: Path) -> None:
     assert "RuntimeError: boom [red]" in file.read_text(encoding="utf-8")
 
 
-def test_kill_9_loses_nothing_and_resume_goes_on() -> None:
+def test_kill_9_loses_nothing_and_the_run_can_be_resumed() -> None:
     child = start()
     child.expect_exact("narration")
     child.send(" ")
@@ -155,7 +155,7 @@ def test_kill_9_loses_nothing_and_resume_goes_on() -> None:
 
 
 def read(child: pexpect.spawn[str], quiet: float = 0.5) -> int:
-    """How many bytes it prints before so many seconds without one."""
+    """Return the number of bytes printed before `quiet` seconds of silence."""
     count = 0
     while select.select([child.child_fd], [], [], quiet)[0]:
         count += len(os.read(child.child_fd, 1 << 16))

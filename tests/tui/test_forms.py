@@ -1,4 +1,4 @@
-"""Forms keep still while one types, and say all that is wrong."""
+"""Forms keep their layout during typing and report every error."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ async def test_a_form_does_not_jump_while_one_types() -> None:
         await d.type("(9,p1)")
         box = d.app.screen.query_one("#form")
         there = box.region
-        await d.type("(9,p")  # nothing can be told of what would come of it
+        await d.type("(9,p")  # invalid, so there is no preview
         assert "ends too early" in d.text() and box.region == there
         await d.type("(9,p1)")
         assert "a1 would" in d.text() and box.region == there
 
 
 @on_screen
-async def test_a_sentence_about_a_field_takes_the_lines_that_it_needs_and_no_more() -> None:
+async def test_a_field_error_takes_only_the_lines_that_it_needs() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("space", "f", "down", "down", "down")
         await d.type("{1,2} and more than that, a lot more of what nobody can read here")
@@ -31,7 +31,7 @@ async def test_a_sentence_about_a_field_takes_the_lines_that_it_needs_and_no_mor
 
 
 @on_screen
-async def test_what_ran_and_from_which_seed_is_told() -> None:
+async def test_the_last_command_shows_its_seed() -> None:
     async with playing() as d:
         await d.command("ask p1 Propose value=A")
         await d.press("z")
@@ -43,7 +43,7 @@ async def test_what_ran_and_from_which_seed_is_told() -> None:
 
 
 @on_screen
-async def test_what_is_wrong_with_a_choice_stands_beside_it() -> None:
+async def test_an_invalid_choice_shows_its_error_beside_it() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("space", "f", "down", "down", "space")  # no receiver is left
         [row] = [r for r in d.app.screen.query(FieldRow) if r.field.name == "to"]
@@ -52,14 +52,14 @@ async def test_what_is_wrong_with_a_choice_stands_beside_it() -> None:
 
 
 @on_screen
-async def test_the_name_of_a_file_is_in_sight() -> None:
+async def test_the_name_of_a_file_is_visible() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
         await d.press("w")
         assert "the_treacherous_commander.toml " in d.text().split(":save")[0]
 
 
 @on_screen
-async def test_on_any_screen_the_command_and_the_keys_of_a_form_are_in_sight() -> None:
+async def test_on_any_screen_the_command_and_the_keys_of_a_form_are_visible() -> None:
     async with playing(size=(120, 40)) as d:
         await d.press("space", "f")
         for size in [(60, 16), (80, 24), (200, 60)]:
@@ -70,7 +70,7 @@ async def test_on_any_screen_the_command_and_the_keys_of_a_form_are_in_sight() -
 
 
 @on_screen
-async def test_a_form_tells_the_keys_of_the_field_that_one_is_in() -> None:
+async def test_a_form_shows_the_keys_of_the_focused_field() -> None:
     async with playing() as d:
         await d.press("f")
         assert "← → choose" in d.text()
@@ -83,7 +83,7 @@ async def test_a_form_tells_the_keys_of_the_field_that_one_is_in() -> None:
 
 
 @on_screen
-async def test_a_forger_without_keys_is_told_how_to_get_them() -> None:
+async def test_a_rejected_forgery_explains_how_to_get_keys() -> None:
     async with playing("synchronous/sm") as d:
         await d.press("i", "f")
         assert "rejected: bad tag" in d.text() and "C corrupts a node, which gives you" in d.text()
@@ -98,7 +98,7 @@ async def test_there_is_no_form_to_edit_what_has_no_fields() -> None:
 
 
 @on_screen
-async def test_a_run_waits_for_whoever_fills_in_a_form() -> None:
+async def test_a_live_run_waits_while_a_form_is_open() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.press("r")
         await d.until(lambda: d.step > 1)
@@ -119,5 +119,5 @@ async def test_a_message_of_the_past_is_forged_and_replayed_from_its_step_in_the
         assert ":forge Prepare p1>a1 n=(1, p1)" in d.text()
         await d.press("escape", "y")
         assert ":replay m1" in d.text()
-        await d.press("escape", "home", "f")  # a step that no message was told by
+        await d.press("escape", "home", "f")  # a step without a message
         assert ":forge Accept p1>a1" in d.text()

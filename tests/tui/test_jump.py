@@ -10,7 +10,7 @@ from tests.tui.driver import Driver, on_screen, playing
 
 
 def letters(d: Driver) -> dict[str, str]:
-    """By where they lead."""
+    """Return the jump letters by action."""
     screen = d.app.screen
     assert isinstance(screen, Jump)
     return {goal.action: key for key, goal in screen._goals.items()}
@@ -40,7 +40,7 @@ async def test_a_letter_leads_to_every_pane() -> None:
 
 
 @on_screen
-async def test_letters_stand_in_frames_and_cover_no_name_or_value() -> None:
+async def test_jump_letters_are_on_frames_and_cover_no_text() -> None:
     async with playing() as d:
         before = d.text()
         await d.press("ctrl+o")

@@ -1,4 +1,4 @@
-"""Large letters: facts about their pictures, and about how they are set."""
+"""Large letters: their bitmaps and their layout."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ WORDS = st.lists(st.text(ascii_letters + digits + ".,'()", min_size=1, max_size=
 
 
 def dots(rows: list[str]) -> list[str]:
-    """Quarter blocks as rows of dots."""
+    """Convert quarter blocks back into rows of dots."""
     told = []
     for row in rows:
         bits = [QUARTERS.index(char) for char in row]
@@ -28,7 +28,7 @@ def dots(rows: list[str]) -> list[str]:
 
 
 @pytest.mark.parametrize("font", FONTS)
-def test_everything_on_a_keyboard_has_a_picture_of_its_own(font: Font) -> None:
+def test_every_ascii_character_has_a_distinct_bitmap(font: Font) -> None:
     found = pictures(font)
     assert {char for char in printable if char.isprintable() and char != " "} <= set(found)
     drawn = [found[char] for char in ascii_letters + digits]
@@ -56,7 +56,7 @@ def test_no_line_is_wider_than_it_may_be(words: list[str], columns: int) -> None
 
 
 @given(WORDS)
-def test_words_that_fit_stand_on_one_line_with_their_tags(words: list[str]) -> None:
+def test_words_that_fit_stay_on_one_line_and_keep_their_tags(words: list[str]) -> None:
     rows = large(line((" ".join(words), "now")), 10_000)
     assert rows is not None and len(rows) == LARGE.height // 2
     assert {tag for row in rows for text, tag in row if text.strip()} <= {"now"}
@@ -65,11 +65,11 @@ def test_words_that_fit_stand_on_one_line_with_their_tags(words: list[str]) -> N
     assert max(map(length, rows)) <= (width + 1) // 2
 
 
-def test_what_has_no_picture_is_not_drawn_at_all() -> None:
+def test_text_with_an_unknown_character_is_not_drawn_large() -> None:
     assert large(line("a 漢 b"), 100) is None
 
 
-def test_letters_with_marks_are_made_and_typographic_signs_drawn_as_plain_ones() -> None:
+def test_accents_are_composed_and_typographic_marks_become_ascii() -> None:
     for char in "äöüÄÖÜßéèêçñåøÉŠž":
         rows = picture(char)
         assert (len(rows) == LARGE.height and len({*map(len, rows)}) == 1) == (char != "ø"), char

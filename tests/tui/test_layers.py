@@ -1,4 +1,4 @@
-"""Facts about nodes that are stacks, on the screen."""
+"""Layered nodes on the screen."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from tests.tui.driver import on_screen, playing
 
 
 @on_screen
-async def test_the_queue_tells_for_which_of_many_layers_a_message_is() -> None:
+async def test_the_queue_shows_which_layer_a_message_is_for() -> None:
     async with playing(str(ROOT / "tests/vocabulary/slots.py"), (120, 50)) as d:
         d.session.say("ask p1 Append slot=3 value=a")
         d.session.say("ask p1 Append slot=4 value=a")

@@ -19,7 +19,7 @@ from playground.tui.widgets.spacetime import SpaceTime
 from tests.tui.driver import Driver, contents, on_screen, playing, starting
 
 SMALL = (90, 30)
-"""Here all letters are the terminal's own."""
+"""A size too small for large letters."""
 
 
 def lecture(d: Driver) -> Lecture:
@@ -29,7 +29,7 @@ def lecture(d: Driver) -> Lecture:
 
 
 def written_large(d: Driver, text: str, font: Font = LARGE) -> bool:
-    """Are these words to be seen in large letters?"""
+    """Return whether the text appears in large letters."""
     letters = large(line(text), 999, font)
     assert letters is not None
     return all("".join(t for t, _ in row).rstrip() in d.text() for row in letters)
@@ -55,9 +55,9 @@ async def test_the_audience_votes_and_the_answer_comes_with_the_next_key() -> No
         await d.press("L", "space", "space", "space", "1", "3", "3")
         rows = [r.strip() for r in d.text().splitlines()]
         assert "3  either  ▇▇ 2" in rows and "1  A  ▇ 1" in rows
-        await d.press("number_sign")  # as they were counted in a large hall
+        await d.press("number_sign")  # enter the counts directly
         await d.type("30")
-        await d.press("enter", "escape", "L")  # and votes stay although the lecture is left
+        await d.press("enter", "escape", "L")  # votes survive leaving the lecture
         assert "1  A  ▇▇▇▇▇▇ 30" in d.text()
         await d.press("space")
         assert "✓  either" in d.text() and "3 of 11" in d.text()
@@ -107,7 +107,7 @@ async def test_notes_are_hidden_until_they_are_asked_for_and_the_screen_can_be_b
 
 
 @on_screen
-async def test_it_goes_on_by_itself_after_the_time_that_reading_takes() -> None:
+async def test_auto_advance_waits_for_the_reading_time() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r")
         assert "▶ auto" in d.text()
@@ -123,7 +123,7 @@ async def test_it_goes_on_by_itself_after_the_time_that_reading_takes() -> None:
 
 
 @on_screen
-async def test_everything_is_in_sight_at_80x24() -> None:
+async def test_everything_is_visible_at_80x24() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("L", "space", "space", "space")
         text = d.text()
@@ -155,7 +155,7 @@ async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_diagra
 
 
 @on_screen
-async def test_a_protocol_without_a_script_is_told_step_by_step() -> None:
+async def test_a_protocol_without_a_script_is_described_step_by_step() -> None:
     async with playing("consensus/paxos", SMALL) as d:
         there = d.step
         await d.press("L", "space")
@@ -180,7 +180,7 @@ async def test_a_large_screen_has_large_letters_but_not_for_the_title(
 
 
 @on_screen
-async def test_of_a_narration_too_long_for_large_letters_the_beginning_has_them() -> None:
+async def test_a_long_narration_has_only_its_start_in_large_letters() -> None:
     async with playing(size=(100, 30)) as d:
         await d.press("L", "space")
         assert written_large(d, "p1 wants to propose A.", MEDIUM)
@@ -219,7 +219,7 @@ async def test_the_answer_shows_the_step_that_proves_it() -> None:
 
 
 @on_screen
-async def test_a_blank_screen_waits_although_it_goes_by_itself() -> None:
+async def test_auto_advance_waits_while_the_screen_is_blank() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r", "b")
         lecture(d)._go_on()
@@ -230,7 +230,7 @@ async def test_a_blank_screen_waits_although_it_goes_by_itself() -> None:
 
 
 @on_screen
-async def test_a_step_that_the_presenter_brings_about_also_stays_for_its_time() -> None:
+async def test_a_manual_step_restarts_the_auto_advance_timer() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r")
         for key in ("space", "pageup", "plus"):
@@ -240,7 +240,7 @@ async def test_a_step_that_the_presenter_brings_about_also_stays_for_its_time() 
 
 
 @on_screen
-async def test_it_waits_while_something_lies_over_it_and_ends_with_the_script() -> None:
+async def test_auto_advance_waits_under_a_dialog_and_ends_with_the_script() -> None:
     async with playing(size=SMALL) as d:
         await d.press("L", "r", "o")
         lecturing = d.app.screen_stack[-2]
@@ -258,7 +258,7 @@ async def test_it_waits_while_something_lies_over_it_and_ends_with_the_script() 
 
 
 @on_screen
-async def test_without_a_script_it_goes_by_itself_as_long_as_something_can_happen() -> None:
+async def test_without_a_script_the_protocol_runs_until_paused() -> None:
     async with playing("consensus/paxos", SMALL) as d:
         there = d.step
         await d.press("L", "r")
@@ -268,7 +268,7 @@ async def test_without_a_script_it_goes_by_itself_as_long_as_something_can_happe
 
 
 @on_screen
-async def test_what_is_told_is_copied_and_a_click_goes_forward() -> None:
+async def test_the_narration_can_be_copied_and_a_click_goes_forward() -> None:
     async with playing() as d:
         await d.press("L")
         await d.pilot.click(Narration)
@@ -282,7 +282,7 @@ async def test_what_is_told_is_copied_and_a_click_goes_forward() -> None:
 
 
 @on_screen
-async def test_of_a_step_that_fails_on_the_way_the_audience_sees_what_was_done() -> None:
+async def test_a_failed_step_shows_the_commands_that_succeeded() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "space", "space", "space", "colon")
         await d.type("crash p2")
@@ -294,7 +294,7 @@ async def test_of_a_step_that_fails_on_the_way_the_audience_sees_what_was_done()
 
 
 @on_screen
-async def test_a_presenter_goes_back_from_a_step_that_only_asks_and_over_it() -> None:
+async def test_a_presenter_can_go_back_over_a_step_that_has_only_a_question() -> None:
     async with playing("commit/tpc_happy", SMALL) as d:
         script = d.play.opened.playback
         assert script is not None and not script.scenario.step[3].do
@@ -314,7 +314,7 @@ async def test_a_presenter_goes_back_from_a_step_that_only_asks_and_over_it() ->
 
 
 @on_screen
-async def test_a_presenter_goes_back_to_the_beginning_of_a_script_that_begins_with_words() -> None:
+async def test_a_presenter_can_go_back_to_the_start_through_a_step_without_commands() -> None:
     async with playing("synchronous/om1_n4_commander", SMALL) as d:
         await d.press("L", "space")
         assert "1 of 11" in d.text() and d.step == 0
@@ -352,7 +352,7 @@ async def test_after_the_lecture_a_whole_step_of_the_script_is_undone() -> None:
 
 
 @on_screen
-async def test_the_audience_sees_that_a_goal_is_blocked_and_steps_that_clash_are_gone_to() -> None:
+async def test_a_lecture_shows_blocked_goals_and_can_go_to_a_violation() -> None:
     async with playing("commit/tpc_block", SMALL) as d:
         await d.press("L", *["space"] * 4)
         await d.until(lambda: "⊘" in d.text() and "blocked" in d.text())
@@ -368,7 +368,7 @@ async def test_the_audience_sees_that_a_goal_is_blocked_and_steps_that_clash_are
 
 
 @on_screen
-async def test_a_script_that_comes_to_something_else_than_it_tells_says_so() -> None:
+async def test_a_diverged_run_is_reported() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "space", "space", "space")
         await d.command("crash p2")
@@ -386,7 +386,7 @@ async def test_a_script_that_comes_to_something_else_than_it_tells_says_so() -> 
 
 
 @on_screen
-async def test_at_the_end_of_the_script_the_presenter_is_told_so() -> None:
+async def test_the_end_of_the_script_is_announced() -> None:
     async with playing("consensus/px_happy", SMALL) as d:
         await d.press("L")
         while d.play.opened.scripted:
@@ -407,7 +407,7 @@ async def test_a_blank_screen_hides_no_step_back() -> None:
 
 
 @on_screen
-async def test_a_question_is_told_without_the_marks_of_markdown() -> None:
+async def test_a_question_is_shown_without_markdown_syntax() -> None:
     async with playing("available/cs_lost_ring", SMALL) as d:
         await d.press("L", "space", "space", "space")
         told = " ".join(d.text().split())
@@ -415,7 +415,7 @@ async def test_a_question_is_told_without_the_marks_of_markdown() -> None:
 
 
 @on_screen
-async def test_a_step_without_narration_is_told_by_what_it_did(home: Path) -> None:
+async def test_a_step_without_narration_shows_its_command(home: Path) -> None:
     async with playing("consensus/paxos", SMALL) as d:
         await d.command("save mine")
     async with playing(str(home / "mine.toml"), SMALL) as d:
@@ -466,7 +466,7 @@ async def test_the_slider_below_the_diagram_travels_in_a_lecture_too() -> None:
 
 
 @on_screen
-async def test_the_picture_of_the_protocol_stands_alone() -> None:
+async def test_the_picture_can_be_maximised() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "L", "M")
         assert "ballot value a1" in " ".join(d.text().split()) and "space-time" not in d.text()

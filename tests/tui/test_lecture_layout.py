@@ -52,7 +52,7 @@ async def test_large_letters_take_only_spare_rows_in_every_scenario(name):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
-async def test_the_lanes_of_every_comparison_stay_in_sight(name, size):
+async def test_the_lanes_of_every_comparison_stay_visible(name, size):
     lanes = side_by_side(name, 0)
     async with starting(Playground(lanes=lanes), size) as d:
         await d.press("L")

@@ -1,4 +1,4 @@
-"""Nothing holds the keys up for long: a word of how far it is, and esc stops it."""
+"""Long tasks never block the keys: they show their progress, and esc stops them."""
 
 from __future__ import annotations
 
@@ -49,8 +49,7 @@ def script(folder: Path, steps: int = 1_000_000) -> str:
 
 @asynccontextmanager
 async def heard(seconds: float = 1.0) -> AsyncIterator[None]:
-    """No key has to wait for more work meanwhile; time that others have the processor for does
-    not count."""
+    """Assert that the event loop is never blocked for more than `seconds` of CPU time."""
     waits: list[float] = []
 
     async def listen() -> None:
@@ -66,7 +65,7 @@ async def heard(seconds: float = 1.0) -> AsyncIterator[None]:
 
 
 @in_short_parts
-def test_a_step_of_a_script_that_is_stopped_is_not_done(tmp_path: Path) -> None:
+def test_a_stopped_step_of_the_script_is_incomplete(tmp_path: Path) -> None:
     @on_screen
     async def stop() -> None:
         async with playing(script(tmp_path)) as d:
@@ -114,7 +113,7 @@ async def test_a_run_that_ends_behind_another_screen_is_over_when_that_is_closed
         await d.begin("enter")
         await d.press("ctrl+p")
         running = d.app.screen
-        assert isinstance(running, LongRunScreen)  # nothing is to be done to the screen below
+        assert isinstance(running, LongRunScreen)  # the palette must not open
         d.app.push_screen(PickScreen("in front", [Item(line("of it"))]))
         await d.until(lambda: d.where == "PickScreen")
         covered = d.step
@@ -127,7 +126,7 @@ async def test_a_run_that_ends_behind_another_screen_is_over_when_that_is_closed
         assert f"step {d.step}" in d.text()
 
 
-def test_a_step_of_a_script_comes_to_its_end_in_parts(tmp_path: Path) -> None:
+def test_a_long_step_of_the_script_runs_in_slices(tmp_path: Path) -> None:
     name = script(tmp_path, 5_000)
     whole = Playback(load_scenario(Path(name)))
     whole.next()
@@ -146,13 +145,13 @@ def test_a_step_of_a_script_comes_to_its_end_in_parts(tmp_path: Path) -> None:
 
 
 @in_short_parts
-def test_in_a_lecture_too(tmp_path: Path) -> None:
+def test_a_stopped_step_of_the_script_is_incomplete_in_a_lecture(tmp_path: Path) -> None:
     @on_screen
     async def present() -> None:
         async with playing(script(tmp_path)) as d:
             await d.press("L", "r")
             await d.begin("space")
-            await d.press("space")  # somebody is impatient
+            await d.press("space")  # an extra key press is ignored
             assert d.where == "LongRunScreen"
             await d.press("escape")
             await d.until(lambda: d.where == "Lecture")
@@ -166,7 +165,7 @@ def test_in_a_lecture_too(tmp_path: Path) -> None:
 
 
 @on_screen
-async def test_a_condition_that_never_comes_true_is_looked_for_in_parts() -> None:
+async def test_a_condition_that_never_holds_is_searched_for_in_slices() -> None:
     async with playing("commit/two_phase_commit") as d:
         await d.command("crash p3")
         async with heard():
@@ -217,7 +216,7 @@ async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
 
 
 @on_screen
-async def test_what_a_message_would_do_is_not_shown_anew_while_a_run_is_under_way() -> None:
+async def test_the_preview_is_not_refreshed_during_a_long_run() -> None:
     async with playing("consensus/paxos") as d:
         assert d.highlighted == "m1"
         d.session.say("deliver m1")  # as a part of a run does

@@ -31,7 +31,7 @@ async def test_typing_filters_and_enter_opens() -> None:
 
 
 @on_screen
-async def test_who_opens_it_for_the_first_time_finds_where_to_start() -> None:
+async def test_a_new_user_sees_where_to_start() -> None:
     async with starting(Playground()) as d:
         assert "▸   Tutorial" in d.text()
         starts = [entry.name for entry in all_entries() if entry.family == START]
@@ -41,17 +41,17 @@ async def test_who_opens_it_for_the_first_time_finds_where_to_start() -> None:
 
 
 @on_screen
-async def test_the_menu_shows_the_first_screen_of_what_the_highlight_rests_on() -> None:
+async def test_the_menu_previews_the_first_screen_of_the_highlighted_scenario() -> None:
     async with starting(Playground()) as d:
         await d.type("dueling leaders")
         await d.until(lambda: "The first screen:" in d.text())
         assert "a3 acceptor promised (1,p1)" in d.text()
         assert "m7   p1 > a1   Accept (1,p1) A" in d.text()
-        assert not folder().exists()  # to look begins no session
+        assert not folder().exists()  # a preview starts no session
 
 
 @on_screen
-async def test_on_a_small_screen_what_is_told_of_a_scenario_is_read_page_by_page() -> None:
+async def test_the_preview_scrolls_by_pages_on_a_small_screen() -> None:
     first_screen.cache_clear()
     async with starting(Playground(), (80, 24)) as d:
         await d.type("dueling leaders")
@@ -84,7 +84,7 @@ async def test_a_session_is_left_for_the_menu_and_continued() -> None:
 
 
 @on_screen
-async def test_what_was_saved_in_this_folder_stands_in_the_menu() -> None:
+async def test_scenarios_saved_in_this_folder_appear_in_the_menu() -> None:
     async with playing("consensus/paxos") as d:
         await d.command("save my_run")
         await d.press("m")
@@ -97,11 +97,11 @@ async def test_what_was_saved_in_this_folder_stands_in_the_menu() -> None:
         assert "▸   Paxos, continued  my_run.toml" in d.text()
 
 
-def test_of_other_files_in_this_folder_the_menu_says_nothing(home: Path) -> None:
+def test_the_menu_ignores_other_files_in_this_folder(home: Path) -> None:
     lesson = home / "lesson.toml"
     (home / "proxy.toml").write_text('[api]\nprotocol = "tcp"\n')
-    (home / "closed.toml").symlink_to("/proc/self/mem")  # a file that nobody can read so
-    for promise in ("First.", "Second."):  # as it is now, not as it was when it was last looked at
+    (home / "closed.toml").symlink_to("/proc/self/mem")  # an unreadable file
+    for promise in ("First.", "Second."):  # the preview must not be stale
         about = f'title = "Mine"\nprotocol = "consensus/paxos"\n[[step]]\nsay = "{promise}"\n'
         lesson.write_text(about)
         [entry] = [entry for entry in all_entries() if entry.family == menu_entries.YOURS]
@@ -109,7 +109,7 @@ def test_of_other_files_in_this_folder_the_menu_says_nothing(home: Path) -> None
 
 
 @on_screen
-async def test_the_menu_comes_although_the_present_folder_is_gone(
+async def test_the_menu_opens_even_if_the_current_folder_was_deleted(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     folder = home / "gone"
@@ -133,9 +133,9 @@ async def test_one_family_at_a_time() -> None:
 
 
 @on_screen
-async def test_nothing_fits_and_escape_shows_everything() -> None:
+async def test_escape_clears_a_filter_without_matches() -> None:
     async with starting(Playground()) as d:
-        await d.type("2pc")  # which the page of a protocol says
+        await d.type("2pc")  # only on the protocol's page
         assert "two_phase_commit" in d.text()
         await d.type("no such thing")
         assert "No matches; esc clears the filter." in d.text()
@@ -146,7 +146,7 @@ async def test_nothing_fits_and_escape_shows_everything() -> None:
 
 
 @on_screen
-async def test_f1_tells_the_keys() -> None:
+async def test_f1_lists_the_keys() -> None:
     async with starting(Playground(), (80, 24)) as d:
         await d.press("f1")
         assert "Open the highlighted entry." in d.text()
@@ -162,7 +162,7 @@ async def test_leaving_a_session_highlights_what_was_played() -> None:
         assert entry.name == "consensus/px_happy"
 
 
-def test_everything_that_can_be_played_is_on_the_shelf() -> None:
+def test_everything_playable_is_in_the_menu() -> None:
     names = {entry.name for entry in all_entries()}
     compared = {f"compare/{name}" for name in comparisons.names()}
     lessons = {*scenarios.names(), *scenarios.challenges(), *courses.titles()}
@@ -171,7 +171,7 @@ def test_everything_that_can_be_played_is_on_the_shelf() -> None:
 
 
 @on_screen
-async def test_how_a_scenario_ends_is_told_in_words() -> None:
+async def test_the_preview_shows_the_expected_result_in_words() -> None:
     async with starting(Playground(), size=(200, 60)) as d:
         await d.type("an equivocating commander")
         assert "delays 2 · outside nothing" in d.text() and "{'Order" not in d.text()

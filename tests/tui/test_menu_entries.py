@@ -1,4 +1,4 @@
-"""Facts about what the menu offers, and what it is found by."""
+"""The menu's entries and their previews."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def test_the_menu_offers_everything_once_in_its_family(offered: list[MenuEntry])
     )
 
 
-def test_a_scenario_stands_below_the_protocol_that_it_plays(offered: list[MenuEntry]) -> None:
+def test_a_scenario_is_listed_below_its_protocol(offered: list[MenuEntry]) -> None:
     above = ""
     for entry in offered:
         above = entry.name if entry.kind == "protocol" else above
@@ -42,7 +42,7 @@ def test_a_scenario_stands_below_the_protocol_that_it_plays(offered: list[MenuEn
             assert entry.protocol == above
 
 
-def test_what_the_menu_proposes_to_type_finds_something(offered: list[MenuEntry]) -> None:
+def test_the_sample_queries_in_the_placeholder_find_something(offered: list[MenuEntry]) -> None:
     menu = Path(scenarios.ROOT.parent, "playground/tui/screens/menu.py").read_text("utf-8")
     proposed = re.search(r"type to filter: (.*?) …", menu)
     assert proposed
@@ -58,11 +58,11 @@ def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], every: int)
         assert len(seen) <= NODES + MESSAGES + 4, entry.name
 
 
-def test_a_scenario_that_cannot_be_opened_has_none() -> None:
+def test_a_scenario_that_cannot_be_opened_has_no_first_screen() -> None:
     assert first_screen("consensus/none") == ()
 
 
-def test_a_protocol_is_told_in_paragraphs_that_the_width_may_break(
+def test_a_protocol_preview_consists_of_wrappable_paragraphs(
     offered: list[MenuEntry],
 ) -> None:
     for entry in (b for b in offered if b.kind == "protocol"):

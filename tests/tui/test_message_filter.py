@@ -1,4 +1,4 @@
-"""Filters: which messages in flight have every word in their rows."""
+"""The queue's filter matches the messages whose rows contain every word."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from playground.tui.widgets.message_filter import MessageFilter
 
 @pytest.fixture
 def paxos() -> Session:
-    """p1 has told eleven acceptors to prepare, by m1 to m11."""
+    """Return a run in which p1 has sent Prepare to eleven acceptors, as m1 to m11."""
     session = Session(load("consensus/paxos"), {"proposers": 1, "acceptors": 11})
     session.say("ask p1 Propose value=A")
     return session
@@ -34,24 +34,24 @@ def receivers(session: Session, words: str) -> set[str]:
     return {flight.envelope.dst for flight in flights if flight is not None}
 
 
-def test_a_link_ends_at_that_node_and_not_at_one_that_begins_alike(paxos: Session) -> None:
+def test_a_link_matches_whole_node_names(paxos: Session) -> None:
     assert receivers(paxos, "p1>a1") == receivers(paxos, ">a1") == {"a1"}
     assert receivers(paxos, "a1") == {"a1", "a10", "a11"}
 
 
-def test_links_and_fields_are_known_as_scripts_write_them(paxos: Session) -> None:
+def test_links_and_fields_match_in_script_syntax(paxos: Session) -> None:
     assert receivers(paxos, "prepare *>a2 n=(1,p1)") == {"a2"}
     assert len(fitting(paxos, "p1>*")) == 11 and not fitting(paxos, "a1>*")
 
 
-def test_why_a_message_is_stuck_is_told_in_full_and_in_brief(paxos: Session) -> None:
+def test_the_blocking_reason_matches_in_full_and_in_brief(paxos: Session) -> None:
     paxos.say("crash a1")
     paxos.say("cut p1>a2")
     assert receivers(paxos, "a1 is down") == receivers(paxos, "down") == {"a1"}
     assert receivers(paxos, "cut") == {"a2"} and not fitting(paxos, "cut down")
 
 
-def test_what_was_stuck_is_looked_at_anew_at_each_moment(paxos: Session) -> None:
+def test_the_blocking_reason_is_checked_again_in_each_state(paxos: Session) -> None:
     message_filter = MessageFilter(paxos.world.rules.pids)
     message_filter.set_words("down")
     assert not again(message_filter, paxos)
@@ -61,7 +61,7 @@ def test_what_was_stuck_is_looked_at_anew_at_each_moment(paxos: Session) -> None
     assert not again(message_filter, paxos)
 
 
-def test_what_a_message_says_is_looked_at_anew_once_it_is_another_one(paxos: Session) -> None:
+def test_a_changed_message_is_matched_again(paxos: Session) -> None:
     message_filter = MessageFilter(paxos.world.rules.pids)
     message_filter.set_words("held")
     paxos.say("hold m3")

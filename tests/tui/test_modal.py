@@ -1,4 +1,4 @@
-"""What lies over the screen, under an impatient mouse."""
+"""Dialogs tolerate repeated clicks."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.tui.driver import on_screen, playing
 
 
 @on_screen
-async def test_a_list_that_is_chosen_from_twice_goes_once() -> None:
+async def test_a_dialog_dismissed_twice_closes_once() -> None:
     async with playing() as d:
         await d.press("space", "T")
         history = d.app.screen

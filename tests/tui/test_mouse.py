@@ -1,4 +1,4 @@
-"""Whoever has nothing but a mouse can do everything: forms, lists, completions, questions."""
+"""Everything works with the mouse alone: forms, lists, completions and questions."""
 
 from __future__ import annotations
 
@@ -16,20 +16,20 @@ from tests.tui.driver import Driver, on_screen, playing
 
 
 async def click_at(d: Driver, x: int, y: int) -> None:
-    """On whatever is there."""
+    """Click the widget at a screen position."""
     widget, region = d.app.screen.get_widget_at(x, y)
     await d.pilot.click(widget, offset=(x - region.x, y - region.y))
     await d.pilot.pause()
 
 
 async def click_word(d: Driver, word: str, inside: Widget) -> None:
-    """Where it is to be read."""
+    """Click the first occurrence of a word within a widget."""
     region = inside.region
     for y, row in enumerate(d.text().splitlines()[region.y : region.bottom], start=region.y):
         if (x := row.find(word, region.x, region.right)) >= 0:
             await click_at(d, x, y)
             return
-    raise AssertionError(f"{word!r} is not to be read:\n{d.text()}")
+    raise AssertionError(f"{word!r} is not on the screen:\n{d.text()}")
 
 
 @on_screen
@@ -92,7 +92,7 @@ async def test_completions_are_taken_by_a_click() -> None:
 
 
 @on_screen
-async def test_a_double_click_on_the_narration_goes_on() -> None:
+async def test_a_double_click_on_the_narration_continues_the_script() -> None:
     async with playing() as d:
         await d.pilot.double_click("#story", offset=(4, 2))
         await d.pilot.pause()
@@ -103,7 +103,7 @@ async def test_a_double_click_on_the_narration_goes_on() -> None:
 async def test_a_node_is_selected_wherever_it_is_clicked_and_crashed_by_the_right_button() -> None:
     async with playing() as d:
         pane = d.app.screen.query_one("#node-a3")
-        await d.pilot.click(pane, offset=(5, 7))  # there is nothing to be read there
+        await d.pilot.click(pane, offset=(5, 7))  # an empty spot
         await d.pilot.pause()
         assert d.play.query_one(Nodes).pid == "a3"
         await d.pilot.click(pane, offset=(5, 7), button=3)
@@ -113,7 +113,7 @@ async def test_a_node_is_selected_wherever_it_is_clicked_and_crashed_by_the_righ
 
 
 @on_screen
-async def test_the_keys_that_a_menu_of_the_right_button_lists_choose_from_it() -> None:
+async def test_the_keys_listed_in_a_context_menu_choose_from_it() -> None:
     async with playing() as d:
         await d.press("space")
         for key, seen in [("x", "last: drop m7"), ("y", "replay")]:
@@ -126,7 +126,7 @@ async def test_the_keys_that_a_menu_of_the_right_button_lists_choose_from_it() -
 
 
 @on_screen
-async def test_the_audience_may_be_counted_by_clicks_on_the_choices() -> None:
+async def test_clicks_on_the_choices_count_as_votes() -> None:
     for size in [(90, 30), (120, 40), (200, 60)]:
         async with playing(size=size) as d:
             await d.press("L", "space", "space", "space")
@@ -139,7 +139,7 @@ async def test_the_audience_may_be_counted_by_clicks_on_the_choices() -> None:
             for number in (2, 3, 3):
                 await click_at(d, *places[number])
             assert lecture.narrator.votes == {2: 1, 3: 2}, size
-            await d.press("space")  # known now: a click goes on
+            await d.press("space")  # once answered, a click advances
             step = d.step
             await click_at(d, *places[2])
             assert d.step > step
@@ -158,7 +158,7 @@ async def test_a_click_on_the_heading_of_a_lecture_offers_its_actions() -> None:
 
 
 @on_screen
-async def test_the_keys_below_say_what_enter_does_in_each_pane() -> None:
+async def test_the_footer_shows_what_enter_does_in_each_pane() -> None:
     async with playing() as d:
         keys = d.app.screen.query_one("#keys")
         await d.press("space", "3", "up", "up")
@@ -177,7 +177,7 @@ async def test_the_keys_below_say_what_enter_does_in_each_pane() -> None:
 
 
 @on_screen
-async def test_a_notice_that_was_clicked_away_comes_again() -> None:
+async def test_a_dismissed_notification_can_appear_again() -> None:
     async with playing() as d:
         await d.press("plus")
         await d.press("minus")

@@ -1,4 +1,4 @@
-"""What the first screen does not wait for.  A real terminal."""
+"""What the first screen loads, tested on a real terminal."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ App._display = display
 sys.argv[1:] = {arguments!r}
 main()
 """
-"""Notes what is imported when something is drawn first, and when the garbage collector is back."""
+"""Records the imported modules at the first frame, and once the garbage collector is re-enabled."""
 
 
 def modules(noted: Path) -> set[str]:
@@ -77,7 +77,7 @@ def test_what_the_first_screen_does_not_need_is_loaded_after_it(
 
 
 @on_screen
-async def test_a_scenario_opens_where_it_wants_to_with_all_before_it_to_undo() -> None:
+async def test_a_scenario_opens_at_its_start_step_and_earlier_steps_can_be_undone() -> None:
     async with playing(until=None) as d:
         assert "narration · 4 of 11" in d.text() and "→ refuses" in d.text()
         await d.press("U", "U")

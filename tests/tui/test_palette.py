@@ -1,4 +1,4 @@
-"""Facts about the palette."""
+"""The command palette."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from tests.tui.driver import on_screen, playing
 
 
 @on_screen
-async def test_what_a_value_says_is_no_markup() -> None:
+async def test_a_value_is_not_interpreted_as_markup() -> None:
     async with playing("consensus/paxos") as d:
         assert d.play.commands.execute('ask p2 Propose value="[/red] [/] [b]"') is None
         for line in ("deliver Prepare p2>*", "deliver Promise *>p2"):
@@ -19,7 +19,7 @@ async def test_what_a_value_says_is_no_markup() -> None:
 
 
 @on_screen
-async def test_textual_adds_only_what_the_registry_has_not() -> None:
+async def test_textual_adds_only_the_commands_that_the_registry_lacks() -> None:
     async with playing() as d:
         added = {command.title for command in d.app.get_system_commands(d.app.screen)}
         assert added == {"Theme", "Screenshot"}

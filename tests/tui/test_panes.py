@@ -1,4 +1,4 @@
-"""Facts about the pane of a node: nothing that is missing looks as if it were all."""
+"""Node panes, which must show when anything is omitted."""
 
 from __future__ import annotations
 
@@ -46,25 +46,25 @@ def test_a_name_is_whole_where_its_value_leaves_room() -> None:
     assert pane(life, columns=20)[1] == "│■ incarnation 0   │"
 
 
-def test_beside_a_long_decision_the_edge_still_says_that_it_was_just_now() -> None:
+def test_the_just_now_mark_fits_beside_a_long_decision() -> None:
     view = NodeView("c", "commander", True, (), moved=True, decision="Decided ATTACK")
     edges = [plain(pane_lines(view, columns, 4)[-1]) for columns in (33, 30)]
     assert edges == ["╰─ just now ─ ★ Decided ATTACK ─╯", "╰─ now ─── ★ Decided ATTACK ─╯"]
 
 
-def test_the_edge_counts_what_has_no_room_also_when_the_node_has_just_moved() -> None:
+def test_the_edge_counts_hidden_rows_even_after_the_node_has_moved() -> None:
     rows = (VariableRow("a", "1", stable=True, was="0"), VariableRow("b", "2", stable=True))
     view = NodeView("p1", "proposer", True, rows, moved=True)
     assert "╰─ just now · 1 more ─" in plain(pane_lines(view, 30, 3)[-1])
 
 
-def test_names_are_aligned_as_far_as_no_value_is_cut_for_that() -> None:
+def test_names_are_aligned_unless_that_truncates_a_value() -> None:
     rows = VariableRow("learned", "-", stable=False), VariableRow("n", "(0,none)", stable=False)
     assert pane(*rows, columns=20, lines=4)[1:3] == ["│  learned -       │", "│  n      (0,none) │"]
 
 
 @on_screen
-async def test_what_a_pane_has_no_room_for_is_told_by_its_page() -> None:
+async def test_the_node_page_shows_what_does_not_fit_in_its_pane() -> None:
     async with playing() as d:
         await d.press("space", "1", "enter")
         assert "■▸round     1 ← 0" in d.text() and "▸promises  {a1:-,a2:-} ← {}" in d.text()
@@ -81,7 +81,7 @@ async def test_many_nodes_leave_room_to_the_queue_and_the_diagram(tmp_path: Path
 
 
 @on_screen
-async def test_one_scrolls_through_more_nodes_than_there_is_room_for(tmp_path: Path) -> None:
+async def test_the_nodes_scroll_if_they_do_not_fit(tmp_path: Path) -> None:
     crowd = tmp_path / "crowd.toml"
     crowd.write_text('title="crowd"\nprotocol="synchronous/flood_set"\n[setup]\nn=60\n')
     async with playing(str(crowd)) as d:
@@ -93,7 +93,7 @@ async def test_one_scrolls_through_more_nodes_than_there_is_room_for(tmp_path: P
 
 @on_screen
 @pytest.mark.parametrize("size", [(120, 40), (80, 24)])
-async def test_all_votes_of_a_general_are_in_sight(size: tuple[int, int]) -> None:
+async def test_all_votes_of_a_general_are_visible(size: tuple[int, int]) -> None:
     async with playing("synchronous/om1_n4_commander", size) as d:
         before = d.play.query_one(Nodes).size.height
         for _ in range(11):
@@ -109,7 +109,7 @@ async def test_all_votes_of_a_general_are_in_sight(size: tuple[int, int]) -> Non
 
 
 @on_screen
-async def test_a_clock_that_goes_wrong_says_at_which_rate() -> None:
+async def test_a_drifting_clock_shows_its_rate() -> None:
     async with playing("leases/lease_drift") as d:
         assert "clock 0 " in d.text() and "×" not in d.text()
         await d.press("space", "space")
@@ -118,7 +118,7 @@ async def test_a_clock_that_goes_wrong_says_at_which_rate() -> None:
 
 
 @on_screen
-async def test_a_forgery_is_refused_or_rejected_before_everybodys_eyes() -> None:
+async def test_a_refused_or_rejected_forgery_is_visible() -> None:
     async with playing("synchronous/sm1_n3") as d:
         await d.command("ask c Command value=ATTACK")
         await d.command("tick")
@@ -131,7 +131,7 @@ async def test_a_forgery_is_refused_or_rejected_before_everybodys_eyes() -> None
 
 
 @on_screen
-async def test_badges_tell_which_detectors_the_outputs_may_come_from() -> None:
+async def test_badges_show_the_detector_classes_that_fit_the_outputs() -> None:
     async with playing("detectors/scripted") as d:
         await d.command("leader * p1")
         assert "detector so far ✓P ✓S ✓◇P ✓◇S ✓Ω" in d.text()
@@ -142,7 +142,7 @@ async def test_badges_tell_which_detectors_the_outputs_may_come_from() -> None:
 
 
 @on_screen
-async def test_the_title_tells_whether_the_generals_are_enough() -> None:
+async def test_the_title_shows_whether_there_are_enough_generals() -> None:
     async with playing("synchronous/om1_n4_two_traitors", (160, 40)) as d:
         assert "byzantine 0/1, n=4 > 3f" in d.text()
         await d.press("space", "space", "space")
@@ -150,18 +150,18 @@ async def test_the_title_tells_whether_the_generals_are_enough() -> None:
 
 
 @on_screen
-async def test_one_pane_can_have_the_whole_screen_and_goes_on() -> None:
+async def test_a_maximised_pane_keeps_updating() -> None:
     async with playing() as d:
         await d.press("space", "3", "M")
         text = d.text()
         assert "space-time" in text and "in flight" not in text and "╭ p1" not in text
         await d.press("s")
         assert d.step == 8 and "8 of 8" in d.text()
-        assert " step 8: deliver m7" in d.text()  # as nothing beside it says so
+        assert " step 8: deliver m7" in d.text()  # there is no preview pane here
         await d.press("1", "right")  # another pane takes its place, and another node
         text = d.text()
         assert "▶p2" in text and "p1 proposer" not in text and "space-time" not in text
-        assert "acceptors (a1,a2,a3)" in text  # what never changes has room here
+        assert "acceptors (a1,a2,a3)" in text  # constants fit here
         await d.pilot.resize_terminal(70, 20)
         assert "▶p2" in d.text()
         await d.pilot.resize_terminal(120, 40)
@@ -170,7 +170,7 @@ async def test_one_pane_can_have_the_whole_screen_and_goes_on() -> None:
 
 
 @on_screen
-async def test_panes_come_back_whatever_has_been_looked_up_before_they_get_their_places() -> None:
+async def test_panes_reappear_even_after_an_early_position_lookup() -> None:
     async with playing(size=(80, 24)) as d:
         await d.press("space", "2")
         pane = d.play.query_one("#node-a1")
@@ -183,7 +183,7 @@ async def test_panes_come_back_whatever_has_been_looked_up_before_they_get_their
 
 
 @on_screen
-async def test_help_begins_with_the_pane_that_has_the_keys() -> None:
+async def test_help_begins_with_the_focused_pane() -> None:
     async with playing() as d:
         await d.press("3", "question_mark")
         text = d.text()
@@ -194,7 +194,7 @@ async def test_help_begins_with_the_pane_that_has_the_keys() -> None:
         assert "back in time" not in text
 
 
-def test_the_only_line_of_a_pane_says_what_has_changed_and_that_a_timer_is_set() -> None:
+def test_a_one_line_pane_shows_its_change_and_its_timer() -> None:
     row = VariableRow("round", "2", stable=True, was="1")
     view = NodeView(
         "p2", "proposer", True, (row,), timers=(TimerView("Retry", new=True),), moved=True
@@ -220,7 +220,7 @@ def test_a_small_pane_keeps_its_first_rows_whatever_has_changed() -> None:
     assert "seq 3" in lines[1] and "1 more" in lines[2]
 
 
-def test_a_narrow_pane_tells_that_a_crash_is_near() -> None:
+def test_a_narrow_pane_shows_a_pending_crash() -> None:
     view = NodeView("p6", "process", True, (), crash_after=1)
     assert "✂ after 1 " in plain(pane_lines(view, 20, 3)[0])
     assert "✂ crash after 1 " in plain(pane_lines(view, 30, 3)[0])
@@ -243,7 +243,7 @@ async def test_the_title_names_the_protocol_where_there_is_room_for_all_of_it() 
 
 
 @on_screen
-async def test_where_the_title_is_short_it_tells_of_traitors_and_time_alone() -> None:
+async def test_a_short_title_keeps_the_traitors_and_the_time() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
         assert "byzantine 0/1, n=4 > 3f · assumptions hold" in d.text().splitlines()[0]
         await d.command("corrupt c")
@@ -257,7 +257,7 @@ async def test_where_the_title_is_short_it_tells_of_traitors_and_time_alone() ->
 
 
 @on_screen
-async def test_the_right_button_offers_what_can_be_done_to_a_node() -> None:
+async def test_a_right_click_offers_the_actions_of_a_node() -> None:
     async with playing() as d:
         await d.pilot.click("#node-a2", button=3)
         await d.until(lambda: d.where == "PickScreen")
@@ -268,12 +268,12 @@ async def test_the_right_button_offers_what_can_be_done_to_a_node() -> None:
 
 
 def row(d: Driver, words: str) -> int:
-    """The first row of the screen with these words."""
+    """Return the first screen row that contains these words."""
     return next(y for y, told in enumerate(d.text().splitlines()) if words in told)
 
 
 @on_screen
-async def test_where_nothing_is_in_flight_it_says_what_can_be_done() -> None:
+async def test_an_empty_queue_lists_the_possible_actions() -> None:
     for name, words in [
         ("synchronous/om", "i ends the round"),
         ("detectors/fixed_timeout", "n advances time"),
@@ -286,14 +286,14 @@ async def test_where_nothing_is_in_flight_it_says_what_can_be_done() -> None:
 
 
 @on_screen
-async def test_a_notice_is_up_once_however_often_it_is_called_for() -> None:
+async def test_a_repeated_notification_is_shown_once() -> None:
     async with playing() as d:
         await d.press("enter", "enter", "x")
         assert d.notices().splitlines() == ["nothing is in flight"]
 
 
 @on_screen
-async def test_after_the_script_it_says_how_to_go_on() -> None:
+async def test_the_end_of_the_script_says_how_to_continue() -> None:
     async with playing("consensus/px_happy") as d:
         while d.play.opened.scripted or d.play.narrator.open:
             assert "End of the script" not in d.text()

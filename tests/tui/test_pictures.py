@@ -1,10 +1,10 @@
-"""What the screen looks like at three sizes, and in the light theme, beside what it was last time.
+"""Snapshots of the screen at three sizes, and in the light theme.
 
-After a change that is meant, renew the pictures, and look at them in a browser:
+After an intended change, update the snapshots and check them in a browser:
 
     make test ARGS="-n 0 --snapshot-update tests/tui/test_pictures.py"
 
-When a picture is not as it was, snapshot_report.html shows both, one over the other.
+If a snapshot differs, snapshot_report.html overlays both versions.
 """
 
 from __future__ import annotations
@@ -29,15 +29,17 @@ from tests.tui.driver import DUEL, Driver
 
 FOLDER = Path(__file__).with_name("__snapshots__")
 LIMIT = 4_000_000
-"""Bytes of all pictures: who clones the project fetches them, too."""
+"""The limit in bytes for all snapshots, which every clone downloads."""
 
 SIZES = ((80, 24), (120, 40), (200, 60))
 DARK, LIGHT = "playground", "playground-light"
 
 
 class Scene(NamedTuple):
-    """`keys` are pressed, then `shows` has to be there, as some of it comes from another process,
-    and then come the keys `last`.  One that begins with ":" is a line that is typed.
+    """A screen to capture. A key that starts with ":" is a typed command.
+
+    `keys` are pressed first, then the test waits for the text `shows`, which may come from another
+    process, and then presses the keys `last`.
     """
 
     opens: str
@@ -109,7 +111,7 @@ PICTURES = [
 
 @pytest.fixture(autouse=True)
 def plain_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Whatever the terminal of who runs the tests is like."""
+    """Ignore the terminal settings of the environment."""
     for name in ("NO_COLOR", "TEXTUAL_THEME"):
         monkeypatch.delenv(name, raising=False)
 
@@ -123,7 +125,7 @@ IN_THE_MENU = {
 
 @pytest.fixture(autouse=True)
 def the_same_menu(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Whatever else has come to the catalog."""
+    """Restrict the menu to fixed entries, so that new protocols do not change the snapshots."""
     known = menu.all_entries
     monkeypatch.setattr(menu, "all_entries", lambda: [b for b in known() if b.name in IN_THE_MENU])
 
@@ -133,7 +135,7 @@ _answers: dict[bytes, SearchUpdate] = {}
 
 @pytest.fixture(autouse=True)
 def found_out_once(valence: None, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Which decisions are still possible is the same at every size, and in every theme."""
+    """Cache the valence, which is the same at every size and in every theme."""
     ask = Worker.ask
 
     async def remembered(worker: Worker, request: SearchTask) -> SearchUpdate:

@@ -17,7 +17,7 @@ from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 from tests.tui.driver import DUEL, on_screen, playing
 
-# ---- the lesson of the house: duel, undo, forge, save, replay
+# ---- a whole session: duel, undo, forge, save, replay
 
 
 @on_screen
@@ -75,7 +75,7 @@ async def test_messages_are_dropped_duplicated_and_held_by_key() -> None:
 
 
 @on_screen
-async def test_what_a_message_would_do_is_shown_before_it_is_done() -> None:
+async def test_a_delivery_is_previewed() -> None:
     async with playing() as d:
         await d.press("space")
         text = d.text()
@@ -86,7 +86,7 @@ async def test_what_a_message_would_do_is_shown_before_it_is_done() -> None:
 
 
 @on_screen
-async def test_below_the_preview_stands_where_its_message_comes_from() -> None:
+async def test_the_preview_shows_where_its_message_comes_from() -> None:
     async with playing() as d:
         await d.press("space", "space", "d", "end")
         assert "copy of m7 · sent at step 9" in d.text()
@@ -95,7 +95,7 @@ async def test_below_the_preview_stands_where_its_message_comes_from() -> None:
 
 
 @on_screen
-async def test_what_can_not_be_delivered_stays_with_its_reason() -> None:
+async def test_an_undeliverable_message_stays_with_its_reason() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command("crash a1")
@@ -169,7 +169,7 @@ async def test_a_forgery_is_filled_in_checked_and_done() -> None:
         await d.press("enter")
         assert d.log()[-1] == "forge Accept p1>a1 n=(9, p1) value=A"
         assert "1 assumption broken" in d.text() and "! forged" in d.text()
-        assert d.highlighted == "m10"  # what it would do is told, and enter delivers it
+        assert d.highlighted == "m10"  # previewed, and enter delivers it
 
 
 @on_screen
@@ -206,7 +206,7 @@ async def test_forms_come_up_filled_in(keys: tuple[str, ...], command: str) -> N
 
 
 @on_screen
-async def test_what_makes_no_sense_now_is_a_notice() -> None:
+async def test_an_impossible_action_shows_a_notification() -> None:
     async with playing() as d:
         await d.press("v", "P", "enter")
         notices = d.notices()
@@ -232,7 +232,7 @@ async def test_a_question_is_answered_before_the_script_goes_on() -> None:
 
 
 @on_screen
-async def test_a_script_that_no_longer_fits_says_so_with_its_place() -> None:
+async def test_a_script_step_that_fails_names_its_location() -> None:
     async with playing() as d:
         await d.command("crash p1")
         await d.press("space")
@@ -240,7 +240,7 @@ async def test_a_script_that_no_longer_fits_says_so_with_its_place() -> None:
 
 
 @on_screen
-async def test_whoever_undoes_a_part_of_the_script_or_leaves_it_comes_back_by_one_key() -> None:
+async def test_one_key_returns_to_the_script_after_an_undo_or_a_detour() -> None:
     async with playing() as d:
         await d.press("space", "u", "space")
         assert d.step == 7 and "narration · 1 of 11" in d.text()
@@ -273,13 +273,13 @@ async def test_it_runs_until_it_is_paused() -> None:
         assert step > 2
         await d.pilot.pause(0.2)
         assert d.step == step and "steps/s" not in d.text()
-        for key in ("u", "space"):  # whoever goes back wants to look at it
+        for key in ("u", "space"):  # both keys pause the run
             await d.press("r", key)
             assert "steps/s" not in d.text()
 
 
 @on_screen
-async def test_an_idle_run_goes_on_with_the_next_request() -> None:
+async def test_an_idle_run_continues_after_the_next_request() -> None:
     async with playing("broadcast/best_effort_broadcast") as d:
         await d.press("plus", "plus", "plus", "r")
         await d.until(lambda: "▶ idle" in d.text())
@@ -289,7 +289,7 @@ async def test_an_idle_run_goes_on_with_the_next_request() -> None:
         assert not d.play.opened.session.state.flights
 
 
-# ---- what is seen
+# ---- the display
 
 
 @on_screen
@@ -301,14 +301,12 @@ async def test_a_bug_is_called_a_bug() -> None:
         assert "AGREEMENT is violated since step" in d.text()
         assert "BUG: every assumption of the model held" in d.text()
         agreement = next(b.step for b in d.session.state.broken if b.property == "agreement")
-        await d.press("o", "enter")  # to the moment where the first one was broken
+        await d.press("o", "enter")  # go to the first violation
         assert d.step == agreement
 
 
 @on_screen
-async def test_a_click_anywhere_on_the_verdicts_tells_more_and_what_is_violated_comes_first() -> (
-    None
-):
+async def test_a_click_on_the_verdicts_opens_their_page_with_violations_first() -> None:
     async with playing() as d:
         await d.pilot.click("#verdicts", offset=(115, 0))
         assert d.where == "PickScreen" and "✓ holds    agreement" in d.text()
@@ -320,7 +318,7 @@ async def test_a_click_anywhere_on_the_verdicts_tells_more_and_what_is_violated_
 
 
 @on_screen
-async def test_verdicts_that_need_time_come_by_themselves() -> None:
+async def test_slow_verdicts_appear_automatically() -> None:
     async with playing() as d:
         while d.play.opened.scripted:
             d.play.action_next()
@@ -418,14 +416,14 @@ async def test_the_log_opens_at_its_end() -> None:
 
 
 @on_screen
-async def test_where_nothing_is_in_flight_the_timers_are_told_as_in_the_panes() -> None:
+async def test_an_empty_queue_lists_the_timers_as_the_panes_do() -> None:
     async with playing("detectors/fd_partition") as d:
         await d.press("space")
         assert "fires a timer: p1 Beat at 10, p1 Check p2 at 12," in d.text()
 
 
 @on_screen
-async def test_a_name_that_no_file_can_have_is_told(home: Path) -> None:
+async def test_an_invalid_file_name_is_reported(home: Path) -> None:
     (home / "taken.toml").mkdir()
     (home / "file").touch()
     async with playing() as d:

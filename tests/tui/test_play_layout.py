@@ -1,4 +1,4 @@
-"""The screen on small and large terminals, and texts that would like to be obeyed."""
+"""The screen on small and large terminals, and text that contains markup or escape codes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ do = [
 
 
 @on_screen
-async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sight() -> None:
+async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_visible() -> None:
     async with playing(size=(80, 24), until=None) as d:
         for sight in (
             "p2's Prepares arrive first",
@@ -51,7 +51,7 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_in_sig
 
 
 @on_screen
-async def test_on_120x40_everything_is_in_sight_at_once() -> None:
+async def test_on_120x40_everything_is_visible_at_once() -> None:
     async with playing() as d:
         await d.press("space")
         text = d.text()
@@ -84,7 +84,7 @@ async def test_l_shows_the_log_where_the_diagram_was() -> None:
 
 
 @on_screen
-async def test_below_60x16_a_sentence_says_so_and_a_larger_one_brings_it_back() -> None:
+async def test_below_60x16_a_message_replaces_the_screen_until_it_is_enlarged() -> None:
     async with playing(size=(50, 12)) as d:
         assert "50x12 is too small; enlarge the terminal to 60x16." in d.text()
         await d.pilot.resize_terminal(120, 40)
@@ -94,7 +94,7 @@ async def test_below_60x16_a_sentence_says_so_and_a_larger_one_brings_it_back() 
 
 @pytest.mark.parametrize("size", [(60, 16), (99, 29), (100, 30), (159, 45), (300, 100)])
 @on_screen
-async def test_no_size_breaks_it(size: tuple[int, int]) -> None:
+async def test_the_screen_works_at_any_size(size: tuple[int, int]) -> None:
     async with playing(size=size) as d:
         for _ in range(3):
             d.play.action_next()
@@ -130,7 +130,7 @@ async def test_fifty_nodes_leave_room_for_the_queue_and_on_request_the_diagram(h
 
 
 @on_screen
-async def test_markup_and_escapes_in_texts_are_shown_and_not_obeyed(home: Path) -> None:
+async def test_markup_and_escape_codes_are_shown_literally(home: Path) -> None:
     (home / "hostile.toml").write_text(HOSTILE, encoding="utf-8")
     async with playing("hostile.toml") as d:
         text = d.text()
@@ -146,7 +146,7 @@ async def test_markup_and_escapes_in_texts_are_shown_and_not_obeyed(home: Path) 
 
 
 @on_screen
-async def test_states_are_not_told_by_colour_alone() -> None:
+async def test_states_are_not_shown_by_colour_alone() -> None:
     async with playing(DUEL) as d:
         await d.press("space")
         assert "▸promises 2/2" in d.text()  # changed
@@ -168,7 +168,7 @@ async def test_states_are_not_told_by_colour_alone() -> None:
         ("leases/lease_drift", (80, 24), ("n advance", "x drop")),
     ],
 )
-async def test_the_keys_that_a_model_needs_most_are_in_sight(
+async def test_the_keys_that_a_model_needs_most_are_visible(
     scenario: str, size: tuple[int, int], keys: tuple[str, ...]
 ) -> None:
     async with playing(scenario, size) as d:
@@ -177,7 +177,7 @@ async def test_the_keys_that_a_model_needs_most_are_in_sight(
 
 
 @on_screen
-async def test_the_keys_stay_with_their_pane_whatever_the_size() -> None:
+async def test_the_focus_survives_resizing() -> None:
     async with playing() as d:
         await d.press("space", "3")
         await d.pilot.resize_terminal(80, 24)
@@ -193,7 +193,7 @@ async def test_the_keys_stay_with_their_pane_whatever_the_size() -> None:
 
 
 @on_screen
-async def test_a_name_that_finds_no_room_in_the_title_is_left_out() -> None:
+async def test_the_protocol_name_is_omitted_if_it_does_not_fit_in_the_title() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
         title = d.text().splitlines()[0]
         assert title.startswith(" An equivocating commander  ") and "byzantine 0/1" in title
@@ -217,7 +217,7 @@ async def test_a_question_is_read_with_all_its_choices_beside_the_preview() -> N
 
 
 @on_screen
-async def test_the_diagram_stands_beside_the_messages_where_its_lanes_fit() -> None:
+async def test_the_diagram_is_beside_the_queue_if_its_lanes_fit() -> None:
     async with playing(until=None) as d:
         panes = [d.play.query_one(f"#{name}") for name in ("queue", "effect", "diagram")]
         for size, beside in (((120, 40), True), ((200, 60), True), ((110, 50), False)):
@@ -230,7 +230,7 @@ async def test_the_diagram_stands_beside_the_messages_where_its_lanes_fit() -> N
 
 
 @on_screen
-async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -> None:
+async def test_the_end_of_a_round_marks_no_node_and_a_forged_value_has_a_colour() -> None:
     async with playing("om1_n4_commander", until=None) as d:
         await d.command("tick")
         assert "just now" not in d.text() and "▸r" in d.text()
@@ -240,7 +240,7 @@ async def test_the_end_of_a_round_singles_out_no_node_and_a_lie_has_a_colour() -
 
 
 @on_screen
-async def test_a_picture_that_is_cut_is_shown_in_full_by_its_key() -> None:
+async def test_a_truncated_picture_is_shown_in_full_by_its_key() -> None:
     async with playing("px_colo_happy", until=2) as d:
         await d.press("5")
         assert not is_cut(d.play.query_one("#picture").whole) and "narration" in d.text()

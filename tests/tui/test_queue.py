@@ -1,4 +1,4 @@
-"""The queue: filtered as one types, folded, and several messages at once."""
+"""The queue: filtering, folding, and acting on several messages at once."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def ages(d: Driver) -> list[str]:
 
 
 async def both(d: Driver) -> None:
-    """Three Accept messages of p1 and three Prepare messages of p2 are in flight."""
+    """Put three Accept messages from p1 and three Prepare messages from p2 in flight."""
     await d.press("space", "space", "space")
     assert shown(d) == ["m7", "m8", "m9", "m10", "m11", "m12"]
 
@@ -43,7 +43,7 @@ async def test_the_queue_is_filtered_as_one_types_and_esc_shows_all() -> None:
 
 
 @on_screen
-async def test_a_filter_looks_at_why_a_message_is_stuck_as_it_is_now() -> None:
+async def test_a_filter_matches_the_current_reason_why_a_message_is_blocked() -> None:
     async with playing() as d:
         await both(d)
         await d.command("crash a1")
@@ -62,7 +62,7 @@ async def test_a_filter_looks_at_why_a_message_is_stuck_as_it_is_now() -> None:
 
 
 @on_screen
-async def test_a_filter_that_is_given_up_leaves_nothing_behind() -> None:
+async def test_a_cancelled_filter_leaves_no_trace() -> None:
     async with playing() as d:
         await both(d)
         await d.press("slash")
@@ -107,7 +107,7 @@ async def test_an_age_counts_the_steps_since_a_message_was_sent() -> None:
         assert ages(d) == ["3", "3", "3", "1", "1", "0"]
 
 
-def test_without_room_a_flag_is_its_sign_and_a_count_stays() -> None:
+def test_a_narrow_row_abbreviates_its_flags_and_keeps_its_count() -> None:
     row = QueueRow(1, "m7'", "p1", "a1", "2a", "Accept (1,p1) A", 3, ("copy of m7", "held"), "")
     wide, narrow = (plain(queue_line(row, (5, 9), n, alike=12)) for n in (70, 50))
     assert wide.endswith(" ‶ copy of m7 ‖ held ×12")
@@ -115,7 +115,7 @@ def test_without_room_a_flag_is_its_sign_and_a_count_stays() -> None:
 
 
 @on_screen
-async def test_a_message_that_its_row_cuts_is_told_in_full_beside_it() -> None:
+async def test_a_truncated_message_is_shown_in_full_in_the_preview() -> None:
     async with playing("consensus/paxos") as d:
         await d.command("forge Accept p1>a2 n=(9,p1) value=something_longer")
         assert "= Prepare" not in d.text()
@@ -124,7 +124,7 @@ async def test_a_message_that_its_row_cuts_is_told_in_full_beside_it() -> None:
 
 
 @on_screen
-async def test_what_is_marked_is_dropped_together_and_comes_back_together() -> None:
+async def test_marked_messages_are_dropped_and_restored_together() -> None:
     async with playing() as d:
         await both(d)
         await d.press("asterisk", "down", "asterisk")  # m7 and m9
@@ -164,7 +164,7 @@ async def test_messages_steps_and_nodes_are_copied_as_they_can_be_typed() -> Non
 
 
 @on_screen
-async def test_a_field_offers_what_was_said_lately_and_what_was_typed_before() -> None:
+async def test_a_field_offers_recent_and_previously_typed_values() -> None:
     async with playing() as d:
         await d.press("space", "space", "f", "tab", "tab", "tab")  # to n of an Accept like m7
         await d.press("pageup")

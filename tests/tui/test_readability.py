@@ -1,4 +1,4 @@
-"""Large protocols can be read: what matters is in sight, and the rest is a key away."""
+"""Large protocols stay readable: the essentials are visible, and the rest is one key away."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ async def test_a_lecture_shows_steps_one_after_another(monkeypatch: pytest.Monke
 
 
 @pytest.mark.parametrize(("columns", "rows"), [(20, 2), (20, 3), (30, 12), (100, 20)])
-def test_a_poster_stays_in_its_room_and_has_the_colours_of_values(columns: int, rows: int) -> None:
+def test_a_large_picture_fits_its_area_and_colours_its_values(columns: int, rows: int) -> None:
     log = Table(["slot", "p1", "p2"], [[1, "A", "A"], [2, "A", ""]])
     lines = large_pictures([(log, log)], columns, rows, Hues(["ask p1 Propose value=A"]))
     assert rows // 2 < len(lines) <= rows

@@ -1,4 +1,4 @@
-"""Only what has changed is redrawn: and then the terminal shows what it would show if all were."""
+"""Incremental redrawing leaves the terminal in the same state as a full redraw."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ HELP = "─ help ─"
 
 KEYS = ("s", "s", "s", "space", "enter", "x", "d", "h", "u", "U", "\x12", "G", "*", "1", "2", "3",
         "4", "\x1b[A", "\x1b[B", "\x1b[C", "\x1b[D", "V", "[", "]", "l")  # fmt: skip
-"""Steps, undo and redo, moves between panes and in them, and ways to see the same otherwise."""
+"""Keys for steps, undo and redo, moving between and within panes, and view options."""
 
 
 class Terminal:
-    """What somebody sees, cell by cell with its colours."""
+    """An emulated terminal, with the colours of each cell."""
 
     def __init__(self, child: pexpect.spawn[str], columns: int, rows: int) -> None:
         self._child = child
@@ -32,7 +32,7 @@ class Terminal:
         self._stream = pyte.Stream(self._screen)
 
     def settle(self, leaving: tuple[str, ...] = (), coming: str = "") -> None:
-        """Until nothing is drawn for a while, none of these is on it any more, and that is."""
+        """Wait until the output is quiet, `leaving` is gone, and `coming` is shown."""
         until = monotonic() + PATIENCE
         while True:
             assert monotonic() < until, self.text()
@@ -49,8 +49,7 @@ class Terminal:
             self.settle()
 
     def ask_and_leave(self) -> None:
-        """The help covers some of the screen, and goes away: then all earlier keys are done, and
-        what was still thought about and the notices are gone."""
+        """Open and close the help, which flushes earlier keys, background work and notices."""
         self._child.send("?")
         self.settle(coming=HELP)
         self._child.send("\x1b")
@@ -65,9 +64,7 @@ class Terminal:
 
 
 @pytest.mark.parametrize(("seed", "columns", "rows"), [(0, 80, 24), (1, 120, 40)])
-def test_after_any_keys_the_screen_is_as_if_it_were_drawn_anew(
-    seed: int, columns: int, rows: int
-) -> None:
+def test_after_any_keys_the_screen_equals_a_full_redraw(seed: int, columns: int, rows: int) -> None:
     child = start()
     child.expect_exact("narration")
     child.setwinsize(rows, columns)

@@ -1,4 +1,4 @@
-"""A session with a very long run is resumed with a word of how far it is."""
+"""A session with a very long run is resumed behind a progress dialog."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ LONG = "seed 7 random 100000"
 
 @pytest.fixture
 def left(short_parts: None) -> Path:
-    """The journal of a session that takes long; written, as a short way to it."""
+    """Write the journal of a long session directly, without running it."""
     log = Journal.begin(Session(load("detectors/heartbeat")), None, past=["step", LONG, "step"])
     log.close()
     return log.path
@@ -34,7 +34,7 @@ def steps(path: Path) -> int:
     return journal.resume(path).session.state.step
 
 
-def test_esc_leaves_it_at_what_was_carried_out_so_far(left: Path) -> None:
+def test_esc_stops_resuming_at_the_steps_replayed_so_far(left: Path) -> None:
     before = left.read_bytes()
 
     @on_screen
@@ -55,7 +55,7 @@ def test_esc_leaves_it_at_what_was_carried_out_so_far(left: Path) -> None:
     assert steps(new.path) == int(run.rpartition(" ")[2]) + 2
 
 
-def test_who_leaves_without_having_done_anything_can_continue_all_of_it(left: Path) -> None:
+def test_leaving_without_a_new_step_keeps_the_whole_journal(left: Path) -> None:
     @on_screen
     async def look() -> None:
         async with starting(Playground(resuming=resuming(left))) as d:
@@ -74,7 +74,7 @@ def test_who_leaves_without_having_done_anything_can_continue_all_of_it(left: Pa
 
 
 @on_screen
-async def test_the_journal_of_a_short_session_is_resumed_without_a_word() -> None:
+async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
     one.say("seed 7 random 600")
@@ -83,7 +83,7 @@ async def test_the_journal_of_a_short_session_is_resumed_without_a_word() -> Non
         await d.press("enter")
         await d.until(lambda: d.where == "Play")
         assert d.session.state == one.state
-        d.play.commands.undo_command()  # as a whole, although it was done before
+        d.play.commands.undo_command()  # the whole command, even after a resume
         assert d.step == 0
         d.play.commands.act("redo 600")
         await d.press("s")
@@ -91,7 +91,7 @@ async def test_the_journal_of_a_short_session_is_resumed_without_a_word() -> Non
 
 
 @pytest.mark.usefixtures("short_parts")
-def test_resumed_to_the_end_it_is_where_it_was() -> None:
+def test_a_fully_resumed_session_has_its_former_state() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
     for line in ("seed 7 random 1500", "undo 300", "step", "run fifo 700"):

@@ -1,4 +1,4 @@
-"""Searches from the screen: a process of its own, an answer, and a branch to walk."""
+"""Searches from the screen: the child process, the result, and stepping through the trace."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from tests.tui.driver import Driver, on_screen, playing
 with_valence = pytest.mark.usefixtures("valence")
 
 BUG = "consensus/px_decide_on_accept"
-"""A run of 6 steps breaks it."""
+"""A scenario with a violation 6 steps away."""
 
 LONG = "search time=60 crashes=1 timers=3"
-"""Takes longer than any test."""
+"""A search that takes longer than any test."""
 
 
 async def answered(d: Driver) -> None:
@@ -57,7 +57,7 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
 
 
 @on_screen
-async def test_what_was_found_is_walked_in_a_lecture_too() -> None:
+async def test_a_trace_can_be_stepped_through_in_a_lecture() -> None:
     async with playing(BUG, (90, 30)) as d:
         await d.command("search only_chosen")
         await answered(d)
@@ -74,7 +74,7 @@ async def test_what_was_found_is_walked_in_a_lecture_too() -> None:
 
 
 @on_screen
-async def test_one_may_stand_after_any_step_of_what_was_found_and_undo_it_all() -> None:
+async def test_any_step_of_a_trace_can_be_chosen_and_the_trace_undone() -> None:
     async with playing(BUG) as d:
         await d.command("search only_chosen")
         await answered(d)
@@ -87,12 +87,12 @@ async def test_one_may_stand_after_any_step_of_what_was_found_and_undo_it_all() 
 
 
 @on_screen
-async def test_what_is_found_is_a_branch_from_the_moment_where_the_search_began() -> None:
+async def test_a_trace_is_a_branch_from_where_the_search_began() -> None:
     async with playing() as d:
         await d.press("space")
         began = d.step
         d.play.commands.act("way a3.accepted != - and a2.accepted != -")
-        await d.play.action_command()  # whoever types is not interrupted
+        await d.play.action_command()  # typing is not interrupted
         await d.until(lambda: "S shows" in d.text())
         assert d.where == "Play"
         await d.press("escape", "x", "x")
@@ -111,7 +111,7 @@ async def test_what_is_found_is_a_branch_from_the_moment_where_the_search_began(
 
 
 @on_screen
-async def test_keys_are_free_while_it_searches_and_esc_stops_it_at_once() -> None:
+async def test_keys_work_during_a_search_and_esc_stops_it_at_once() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
@@ -141,7 +141,7 @@ async def test_the_key_that_begins_a_search_stops_it_and_only_one_runs_at_a_time
 
 
 @on_screen
-async def test_a_search_whose_process_is_killed_is_a_sentence() -> None:
+async def test_a_killed_search_process_is_reported() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
@@ -156,7 +156,7 @@ async def test_a_search_whose_process_is_killed_is_a_sentence() -> None:
 
 
 @on_screen
-async def test_when_nothing_is_found_it_says_how_far_it_looked() -> None:
+async def test_a_search_without_a_result_reports_its_bounds() -> None:
     async with playing("consensus/paxos") as d:
         await d.command("search crashes=0 recoveries=0 timers=0")
         await answered(d)
@@ -168,7 +168,7 @@ async def test_when_nothing_is_found_it_says_how_far_it_looked() -> None:
 
 
 @on_screen
-async def test_a_goal_that_is_blocked_is_told_to_be() -> None:
+async def test_a_blocked_goal_is_reported() -> None:
     async with playing("commit/two_phase_commit") as d:
         for line in ("deliver Prepare *", "crash c"):
             assert d.play.commands.execute(line) is None
@@ -189,7 +189,7 @@ async def test_a_goal_that_is_blocked_is_told_to_be() -> None:
         ("search time=soon", "time should be a number or any"),
     ],
 )
-def test_a_search_that_makes_no_sense_is_refused_in_a_sentence(line: str, why: str) -> None:
+def test_an_invalid_search_is_refused_with_a_reason(line: str, why: str) -> None:
     @on_screen
     async def refused() -> None:
         async with playing() as d:
@@ -200,7 +200,7 @@ def test_a_search_that_makes_no_sense_is_refused_in_a_sentence(line: str, why: s
 
 
 @on_screen
-async def test_what_is_worth_seeing_is_a_key_away() -> None:
+async def test_one_key_finds_a_showpiece() -> None:
     async with playing("consensus/paxos") as d:
         await d.press("I")
         assert "Dueling leaders: both" in d.text()
@@ -240,7 +240,7 @@ def workload(nodes): return []
 
 
 @on_screen
-async def test_what_leaves_the_model_says_so_beforehand_and_all_of_it_can_be_undone() -> None:
+async def test_a_showpiece_outside_the_model_says_so_and_can_be_undone() -> None:
     async with playing("synchronous/om") as d:
         await d.press("I")
         assert "Outside the model: byzantine" in d.text()
@@ -265,13 +265,13 @@ async def test_what_leaves_the_model_says_so_beforehand_and_all_of_it_can_be_und
 
 @with_valence
 @on_screen
-async def test_valence_is_found_out_when_nothing_is_pressed() -> None:
+async def test_the_valence_is_computed_in_idle_time() -> None:
     async with playing() as d:
         await d.until(lambda: "bivalent A|B" in d.text())
         while "p1 learned" not in d.text() and d.play.opened.scripted:
             await d.press("space")
         await d.command("goto 0")
-        assert "bivalent A|B" in d.text()  # it is known already
+        assert "bivalent A|B" in d.text()  # cached
 
 
 @with_valence
@@ -288,7 +288,7 @@ async def test_the_valence_does_not_answer_a_question_of_the_script() -> None:
 
 @with_valence
 @on_screen
-async def test_nobody_thinks_about_the_moments_of_a_long_run() -> None:
+async def test_no_valence_is_computed_during_a_long_run() -> None:
     async with playing("consensus/paxos") as d:
         await d.until(lambda: d.play.valence._known)
         began = d.step + 1
@@ -303,7 +303,7 @@ async def test_nobody_thinks_about_the_moments_of_a_long_run() -> None:
 
 @with_valence
 @on_screen
-async def test_only_where_all_decide_the_same_there_is_a_valence() -> None:
+async def test_only_agreement_protocols_have_a_valence() -> None:
     async with playing(echo.__file__) as d:
         await asyncio.sleep(0.5)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
@@ -312,7 +312,7 @@ async def test_only_where_all_decide_the_same_there_is_a_valence() -> None:
 
 @with_valence
 @on_screen
-async def test_no_process_is_left_when_the_session_is() -> None:
+async def test_no_process_outlives_the_session() -> None:
     async with playing() as d:
         await d.press("space")
         await d.command(LONG)
@@ -333,10 +333,10 @@ def alive(pid: int | None) -> bool:
 
 @with_valence
 @on_screen
-async def test_searches_that_are_over_before_they_begin_leave_no_complaint() -> None:
+async def test_searches_cancelled_before_they_start_raise_no_warning() -> None:
     async with playing() as d:
         await d.press("space")
         d.play.valence._compute_soon()
         assert d.play.searching.search(LONG) is None
-        d.app.workers.cancel_all()  # as an app does that ends
+        d.app.workers.cancel_all()  # as on exit
     gc.collect()

@@ -1,4 +1,4 @@
-"""Facts about a small screen, which shows one panel at a time."""
+"""A small screen, which shows one tab at a time."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ SMALL = (80, 24)
 
 
 @on_screen
-async def test_a_script_begins_with_its_story() -> None:
+async def test_a_script_opens_on_its_narration() -> None:
     async with playing(size=SMALL) as d:
         assert "[4 Story]" in d.text() and "space starts the script." in d.text()
         await d.press("space")
@@ -16,13 +16,13 @@ async def test_a_script_begins_with_its_story() -> None:
 
 
 @on_screen
-async def test_without_a_script_the_cluster_stands_above_the_queue() -> None:
+async def test_without_a_script_the_cluster_is_above_the_queue() -> None:
     async with playing("consensus/paxos", SMALL) as d:
         assert "[6 Cluster]" in d.text() and "▸ m1" in d.text()
 
 
 @on_screen
-async def test_a_story_that_goes_on_out_of_sight_is_marked_until_it_is_looked_at() -> None:
+async def test_a_hidden_narration_that_changes_is_marked_until_viewed() -> None:
     async with playing(size=SMALL) as d:
         await d.press("2")
         assert "4 Story •" not in d.text()
@@ -35,7 +35,7 @@ async def test_a_story_that_goes_on_out_of_sight_is_marked_until_it_is_looked_at
 
 
 @on_screen
-async def test_a_question_and_its_answer_come_into_sight() -> None:
+async def test_a_question_and_its_answer_come_into_view() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "space", "1")
         await d.press("space")
@@ -52,13 +52,13 @@ async def test_a_message_that_can_be_read_in_the_queue_is_not_repeated_below() -
 
 
 @on_screen
-async def test_on_a_large_screen_the_keys_go_to_the_messages() -> None:
+async def test_on_a_large_screen_the_queue_has_focus() -> None:
     async with playing() as d:
         assert d.app.focused is not None and d.app.focused.id == "queue"
 
 
 @on_screen
-async def test_below_a_small_diagram_the_chosen_step_is_told_in_full() -> None:
+async def test_a_small_diagram_describes_the_selected_step_below_it() -> None:
     async with playing(size=SMALL) as d:
         await d.press("space", "space", "space", "space", "3", "end", "up", "up")
         text = d.text()

@@ -72,8 +72,8 @@ async def test_the_session_below_an_example_waits_and_is_the_one_to_be_resumed()
 
 
 @on_screen
-async def test_an_audience_that_waits_for_the_lecture_gets_to_no_example() -> None:
-    """There it could save files on the lecturer's machine."""
+async def test_a_waiting_audience_cannot_open_an_example() -> None:
+    """An example would let the audience save files on the lecturer's machine."""
     async with starting(Playground(first=Audience)) as d:
         await d.press("ctrl+p")
         assert d.where == "Audience"

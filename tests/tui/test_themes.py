@@ -30,7 +30,7 @@ def theme(text: str, name: str = "dusk") -> Path:
 
 
 @on_screen
-async def test_a_theme_is_called_as_its_file_and_can_be_wished_for() -> None:
+async def test_a_theme_is_named_after_its_file_and_can_be_configured() -> None:
     theme('primary = "#445566"\naccent = "orange"\ndark = false\nbackground = "rgb(250,240,230)"')
     app = Playground(opened=OpenSession.open(DUEL), config=Config(theme="dusk"))
     async with starting(app) as d:
@@ -39,7 +39,7 @@ async def test_a_theme_is_called_as_its_file_and_can_be_wished_for() -> None:
         assert "playground-light" in d.app.available_themes
 
 
-def test_what_a_theme_leaves_out_is_as_in_ours_so_no_two_signs_look_alike() -> None:
+def test_omitted_colours_come_from_the_built_in_themes() -> None:
     theme('primary = "#ff00aa"\ndark = false\nbackground = "#ffffee"')
     dusk, light = themes()[-1], themes()[1]
     assert (dusk.accent, dusk.error, dusk.success) == (light.accent, light.error, light.success)
@@ -48,7 +48,7 @@ def test_what_a_theme_leaves_out_is_as_in_ours_so_no_two_signs_look_alike() -> N
     assert themes()[-1].background == themes()[0].background
 
 
-def test_without_a_folder_there_are_ours_alone() -> None:
+def test_without_a_folder_only_the_built_in_themes_exist() -> None:
     assert [found.name for found in themes()] == ["playground", "playground-light"]
 
 
@@ -65,14 +65,14 @@ def test_without_a_folder_there_are_ours_alone() -> None:
         ("primary = \n", "not valid TOML"),
     ],
 )
-def test_a_mistake_in_a_theme_is_told_with_its_place(text: str, why: str) -> None:
+def test_a_theme_error_names_its_location(text: str, why: str) -> None:
     path = theme(text)
     with pytest.raises(BadInput) as error:
         themes()
     assert why in str(error.value) and str(error.value).startswith(f"{path}:")
 
 
-def test_a_theme_that_there_is_not_is_told_with_its_place() -> None:
+def test_an_unknown_theme_is_reported_with_its_location() -> None:
     config_path().parent.mkdir(parents=True)
     config_path().write_text('theme = "dask"\n', encoding="utf-8")
     with pytest.raises(BadInput) as error:

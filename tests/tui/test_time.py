@@ -1,4 +1,4 @@
-"""Running until something is so, the history, and what changed."""
+"""Running until a condition holds, the history, and comparing two steps."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ async def test_the_history_shows_branches_and_what_changed_since_a_bookmark() ->
 
 
 @on_screen
-async def test_the_history_says_what_a_branch_did_first_and_where_the_present_is() -> None:
+async def test_the_history_shows_each_branchs_first_command_and_the_current_step() -> None:
     async with playing("consensus/paxos") as d:
         for line in (
             "bookmark asked",
@@ -76,11 +76,11 @@ async def test_a_command_that_takes_no_step_leaves_the_marks_of_the_last_one() -
 
 @pytest.mark.usefixtures("short_parts")
 @on_screen
-async def test_a_long_run_tells_how_far_it_is_and_esc_stops_it() -> None:
+async def test_a_long_run_shows_its_progress_and_esc_stops_it() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.command("seed 7 random 1000000")
         await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
-        await d.press("x", "u", "escape")  # only esc is heard
+        await d.press("x", "u", "escape")  # only esc has an effect
         await d.until(lambda: d.where == "Play")
         assert d.log()[-1] == f"seed 7 random {d.step}" and 0 < d.step < 1_000_000
         assert f"stopped after {d.step:,} steps" in d.notices()
@@ -89,7 +89,7 @@ async def test_a_long_run_tells_how_far_it_is_and_esc_stops_it() -> None:
 
 
 @on_screen
-async def test_a_long_run_is_over_where_nothing_more_happens() -> None:
+async def test_a_long_run_ends_when_nothing_more_can_happen() -> None:
     async with playing("commit/two_phase_commit") as d:
         await d.command("run fifo 5000")
         await d.until(lambda: d.where == "Play" and d.log()[-1] == "run fifo 5000")
@@ -97,7 +97,7 @@ async def test_a_long_run_is_over_where_nothing_more_happens() -> None:
 
 
 @on_screen
-async def test_any_two_moments_can_be_compared_also_on_other_branches() -> None:
+async def test_any_two_steps_can_be_compared_across_branches() -> None:
     async with playing("consensus/paxos") as d:
         for line in ("run fifo 3", "undo 2", "drop m2", "bookmark lost"):
             assert d.play.commands.execute(line) is None
@@ -115,7 +115,7 @@ async def test_any_two_moments_can_be_compared_also_on_other_branches() -> None:
         await d.press("escape")
         await d.command("changed b9")
         assert "there is no branch b9; the last one is b2" in d.notices()
-        assert d.log()[-1] == "bookmark lost"  # to look is no command
+        assert d.log()[-1] == "bookmark lost"  # a comparison is not logged
 
 
 @pytest.mark.usefixtures("short_parts")
@@ -134,7 +134,7 @@ async def test_a_long_run_that_is_left_is_not_lost() -> None:
 
 
 @on_screen
-async def test_what_a_form_has_no_room_for_is_counted() -> None:
+async def test_lines_that_do_not_fit_in_a_form_are_counted() -> None:
     async with playing() as d:
         await d.press(*["space"] * 5, "D")
         assert "… and 10 more lines; enter shows all" in d.text()

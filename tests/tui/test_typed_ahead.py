@@ -1,4 +1,4 @@
-"""Keys that come faster than the screen follows still mean what they mean one by one."""
+"""Keys that arrive faster than the screen responds have the same effect as slow ones."""
 
 from __future__ import annotations
 
@@ -20,19 +20,19 @@ from tests.tui.test_ending import ended, start
 
 @pytest.fixture(autouse=True)
 def unhurried(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A busy machine may take its time over a key."""
+    """Raise the timeout, since a busy machine may be slow to handle a key."""
     monkeypatch.setattr(typed_ahead, "TIMEOUT", 60)
 
 
 async def at_once(d: Driver, keys: str) -> None:
-    """All of them are read before the first is taken up."""
+    """Queue all keys before the first is handled."""
     for key in keys:
         name = "enter" if key == "\r" else _character_to_key(key)
         d.app.post_message(events.Key(name, key))
     await d.until(lambda: not d.app._ahead and not d.app._busy)
 
 
-def test_a_command_that_a_terminal_brings_in_one_piece_is_that_command() -> None:
+def test_a_command_that_arrives_in_one_burst_is_executed() -> None:
     child = start()
     child.expect_exact(" help")
     child.send(" :drop m8\r:deliver m7\rq")
@@ -76,7 +76,7 @@ async def test_each_of_many_keys_is_one_step_back_and_forth() -> None:
 
 
 class Stuck(Static, can_focus=True):
-    """Never gets done with a key, before the end."""
+    """A widget that blocks on a key until `end` is set."""
 
     def __init__(self) -> None:
         super().__init__("stuck")
@@ -87,7 +87,7 @@ class Stuck(Static, can_focus=True):
 
 
 @on_screen
-async def test_a_key_that_somebody_is_not_done_with_holds_up_the_next_one_for_a_moment(
+async def test_a_stuck_key_handler_delays_the_next_key_only_briefly(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(typed_ahead, "TIMEOUT", 0.5)

@@ -1,4 +1,4 @@
-"""What is wrong with a protocol is said on the screen, too."""
+"""Warnings about a protocol also appear on the screen."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def workload(nodes): return [("a", Go())]
 
 
 @on_screen
-async def test_a_handler_that_draws_lots_is_named_on_the_screen(home: Path) -> None:
+async def test_a_nondeterministic_handler_is_named_on_the_screen(home: Path) -> None:
     (home / "chance.py").write_text(CHANCE)
     scenario = home / "chance.toml"
     scenario.write_text('title = "x"\nprotocol = "./chance.py"\n[[step]]\ndo = ["ask a Go"]')

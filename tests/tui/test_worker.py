@@ -1,4 +1,4 @@
-"""The child process that searches can be ended at any moment, also while it begins."""
+"""The search process can be killed at any time, even while it starts."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def request(line: str) -> SearchTask:
 
 
 @on_screen
-async def test_a_search_that_is_stopped_as_it_begins_leaves_no_process_to_the_next() -> None:
+async def test_a_search_stopped_while_starting_does_not_affect_the_next() -> None:
     worker = Worker()
     first = asyncio.create_task(worker.ask(request("search time=60 crashes=1 timers=3")))
     await asyncio.sleep(0)  # its process is about to be started

@@ -1,4 +1,4 @@
-"""A witness of detectors says what `classes` says of the whole run, wherever the session goes."""
+"""The incremental check of detector classes agrees with `classes` on the whole run."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def whole(session: Session) -> tuple[str, ...]:
 
 @settings(max_examples=60, deadline=None)
 @given(st.lists(st.sampled_from(LINES), max_size=12))
-def test_a_witness_keeps_up_with_all_that_is_done_and_undone(lines: list[str]) -> None:
+def test_a_checker_follows_every_step_and_undo(lines: list[str]) -> None:
     run = played("detectors/scripted")
     witness = DetectorChecker(run.history)
     for line in lines:
@@ -38,7 +38,7 @@ def test_a_witness_keeps_up_with_all_that_is_done_and_undone(lines: list[str]) -
         assert witness.classes() == whole(run)
 
 
-def test_a_mistake_leaves_only_what_may_make_mistakes() -> None:
+def test_a_false_suspicion_leaves_only_the_classes_that_allow_it() -> None:
     run = played("detectors/scripted", "leader * p1")
     witness = DetectorChecker(run.history)
     assert plain(badges(witness.classes() or ())).endswith("✓P ✓S ✓◇P ✓◇S ✓Ω ")
@@ -48,7 +48,7 @@ def test_a_mistake_leaves_only_what_may_make_mistakes() -> None:
     assert plain(badges(witness.classes() or ())).endswith("✗P ✓S ✓◇P ✓◇S ✓Ω ")
 
 
-def test_a_witness_that_would_have_to_hear_too_much_says_nothing(
+def test_a_checker_gives_up_on_a_run_that_is_too_long(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     run = played("detectors/scripted", "leader * p1", "leader * p2", "crash p3")
@@ -56,6 +56,6 @@ def test_a_witness_that_would_have_to_hear_too_much_says_nothing(
     assert DetectorChecker(run.history).classes() is None
 
 
-def test_where_there_is_no_detector_nothing_is_said_of_one() -> None:
+def test_a_protocol_without_a_detector_needs_no_checker() -> None:
     assert not DetectorChecker(played("consensus/paxos").history).needed
     assert DetectorChecker(played("consensus/omega_consensus").history).needed

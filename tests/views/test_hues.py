@@ -1,4 +1,4 @@
-"""Facts about colours: a value and the ballots of its leader have the same one everywhere."""
+"""A value and the ballots of its proposer have the same colour everywhere."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ def test_a_ballot_has_the_colour_of_what_its_leader_proposed() -> None:
     assert told["(1,p1)"] == told["A"] != told["B"] == told["(2, p2)"] and len(told) == 4
 
 
-def test_an_article_is_no_value_and_neither_is_a_part_of_a_word() -> None:
+def test_articles_and_parts_of_words_are_not_coloured() -> None:
     told = duel().paint(line("A majority chose A. A BAD idea, and not B"), prose=True)
     assert [text for text, tag in told if tag] == ["A", "B"]
 
 
-def test_another_colour_is_told_once() -> None:
+def test_a_new_colour_is_reported_once() -> None:
     hues = duel()
     assert not hues.learn("ask p1 Propose value=A") and hues.learn("ask p3 Propose value=C")

@@ -27,7 +27,7 @@ def test_each_line_says_in_words_what_it_shows() -> None:
     ]
 
 
-def test_what_overlaps_the_clash_comes_first_and_then_what_ended_last() -> None:
+def test_operations_that_overlap_the_conflict_come_first_then_the_latest() -> None:
     ops = history(
         "a: [write 1] [write 2] [write 3]",
         "b:                          [write 4]",

@@ -1,4 +1,4 @@
-"""A step in sentences, whatever the model and whatever its nodes are called."""
+"""Steps are described in sentences, for any model and any node names."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def told(session: Session, line: str) -> str:
         ("async", "cut {p1} | {a1} | {a2,a3}", "The network is partitioned: a1; a2 and a3; p1."),
     ],
 )
-def test_acts_of_all_models_are_told(timing: str, line: str, sentence: str) -> None:
+def test_the_actions_of_all_models_are_described(timing: str, line: str, sentence: str) -> None:
     one = Session(load("consensus/paxos"), {"proposers": 1}, Model(timing=timing))
     if line.startswith("recover"):
         one.say("crash a1")
@@ -69,7 +69,7 @@ def test_acts_of_all_models_are_told(timing: str, line: str, sentence: str) -> N
         ("leader p1 p2", "You make p1 follow p2."),
     ],
 )
-def test_what_a_detector_is_made_to_say_is_told(line: str, sentence: str) -> None:
+def test_detector_overrides_are_described(line: str, sentence: str) -> None:
     assert told(session("detectors/scripted"), line).startswith(sentence)
 
 

@@ -1,4 +1,4 @@
-"""Facts about graphs in character cells."""
+"""Graphs drawn in character cells."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tests.helpers import ROOT, played
 
 
 def shaped(shape: Shape, n: int) -> Network:
-    """With a label of its own on every arrow."""
+    """Build a topology with a distinct label on every arrow."""
     graph = SHAPES[shape](pids("p", n))
     arrows = [Arrow(a, b, f"<{a[1:]}.{b[1:]}>") for a in graph for b in graph[a]]
     return Network(dict.fromkeys(pids("p", n), ""), arrows)
@@ -57,7 +57,7 @@ def test_a_dense_graph_is_a_list_of_neighbours() -> None:
     assert text(shaped("complete", 4), 80).startswith("p1 ─▶ p2 <1.2>, p3 <1.3>, p4 <1.4>\n")
 
 
-def test_a_ring_gets_flatter_rather_than_lose_a_row() -> None:
+def test_a_ring_is_flattened_to_fit_its_rows() -> None:
     assert text(shaped("one_way", 4), 80, rows=3).splitlines() == [
         "p1 ── <1.2> ─▶ p2",
         "▲ <4.1>        ▼ <2.3>",

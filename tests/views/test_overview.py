@@ -1,4 +1,4 @@
-"""Facts about a run seen from further away."""
+"""The zoomed-out view of a run."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def session() -> Session:
     return played("consensus/paxos", *FAULTS, setup={"proposers": 2})
 
 
-def test_a_row_counts_what_the_steps_of_it_tell(session: Session) -> None:
+def test_a_row_counts_its_steps_correctly(session: Session) -> None:
     step_log, overview = StepLog(session), Overview(session)
     pids = session.world.rules.pids
     for first in range(1, len(overview) + 1, 10):
@@ -46,7 +46,7 @@ def test_a_row_counts_what_the_steps_of_it_tell(session: Session) -> None:
         assert dict(span.counts).get("lost", 0) == sum(e.action == "drop" for e in events)
 
 
-def test_who_is_down_and_what_is_cut_is_as_the_steps_tell_also_on_a_branch(
+def test_crashes_and_partitions_match_the_steps_on_any_branch(
     session: Session,
 ) -> None:
     session.say("goto 8")
@@ -66,7 +66,7 @@ def test_edits_are_counted() -> None:
     assert dict(Overview(session).span(1, 2).counts) == {"asked": 1, "edited": 1}
 
 
-def test_landmarks_are_in_order_and_a_name_is_one_at_once(session: Session) -> None:
+def test_landmarks_are_in_order_and_include_a_new_bookmark(session: Session) -> None:
     overview = Overview(session)
     told = [(m.sign, m.what) for m in overview.landmarks()]
     assert told[:6] == [

@@ -1,4 +1,4 @@
-"""Facts about pictures: what a lecture would draw, from what has happened so far."""
+"""The pictures of protocols: tables and timelines of the run so far."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def test_of_too_many_columns_the_first_and_the_last_are_shown() -> None:
     assert rows(run)[0].endswith("  a10  a11  a61  … 49 more")
 
 
-def test_a_register_is_operations_over_time_and_shows_what_clashes() -> None:
+def test_a_register_is_operations_over_time_and_marks_the_conflict() -> None:
     run = played("registers/abd_regular", "ask w1 Write value=A", "finish", "ask w1 Write value=B")
     for line in ("deliver Store w1>S1", "ask r1 Read", "deliver Query r1>S1,S2"):
         run.say(line)
@@ -108,7 +108,7 @@ def test_a_blocked_site_shows_whom_it_waits_for_also_in_a_narrow_column() -> Non
 
 
 @pytest.mark.parametrize("columns", [42, 56, 80])
-def test_the_culprit_pair_stays_in_sight_however_much_follows(columns: int) -> None:
+def test_the_culprit_pair_stays_visible_however_much_follows(columns: int) -> None:
     run = after("reg_new_then_old")
     for value in "CDEFG":
         run.say("finish")
@@ -129,7 +129,7 @@ def test_bars_that_overlap_in_one_lane_stand_below_each_other() -> None:
 
 
 @pytest.mark.parametrize("name", protocol_index.packaged())
-def test_a_picture_tells_of_a_run_and_finds_room(name: str) -> None:
+def test_every_picture_can_be_drawn_and_fits(name: str) -> None:
     run = session(name)
     if not run.protocol.pictures:
         pytest.skip("it has none")
@@ -166,13 +166,13 @@ def test_a_long_timeline_shows_its_end() -> None:
     assert "write 1 " not in plain(row)
 
 
-def test_it_stands_below_the_diagram_as_text_and_as_svg() -> None:
+def test_the_picture_follows_the_diagram_in_text_and_svg() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "finish")
     assert as_text(run).endswith("".join(f"{row}\n" for row in rows(run)))
     assert '<tspan class="good"> accepted' in as_svg(run, "Paxos")
 
 
-def test_a_late_order_makes_no_general_a_liar_in_the_picture() -> None:
+def test_a_late_order_does_not_mark_a_general_as_a_traitor() -> None:
     playback = Playback(scenario.load(scenarios.find("om_async")))
     for _ in playback.play():
         pass

@@ -1,4 +1,4 @@
-"""The rows that a screen shows of a moment, and what it says of what could be."""
+"""The rows that describe a state, and previews of deliveries."""
 
 from contextlib import suppress
 
@@ -49,14 +49,14 @@ def test_a_node_shows_what_is_on_disk_what_changed_and_what_it_was() -> None:
     assert rows["accepted"].was is None
 
 
-def test_a_timer_that_was_just_set_is_told_as_new() -> None:
+def test_a_timer_that_was_just_set_is_marked_as_new() -> None:
     session = paxos("ask p1 Propose value=A")
     for before, new in ((session.history.at(0), True), (session.state, False)):
         [timer] = node_view("p1", before, session.state).timers
         assert (str(timer), timer.new) == ("Retry", new)
 
 
-def test_a_timer_of_a_layer_tells_when_it_is_due_and_can_be_fired_as_it_is_offered() -> None:
+def test_a_timer_of_a_layer_shows_its_deadline_and_its_command_fires_it() -> None:
     session = Session(load("consensus/omega_consensus"), {"omega": "detectors/omega"})
     first, second, _ = node_view("p1", None, session.state).timers
     assert (str(first), first.brief) == ("omega.Beat at 10", "Beat at 10")
@@ -69,7 +69,7 @@ def test_a_timer_of_a_layer_tells_when_it_is_due_and_can_be_fired_as_it_is_offer
     session.say(second.command)
 
 
-def test_a_node_tells_its_last_decision_and_what_it_has_told_since() -> None:
+def test_a_node_shows_its_last_decision_and_its_later_output() -> None:
     session = played("leases/lease_service", "ask h1 Acquire", "deliver *", "deliver *")
     outcomes = [node_view("h1", None, session.state).outcome]
     for lines in (("advance 10", "fire h1 Expire"), ("ask h1 Acquire", "deliver *", "deliver *")):
@@ -79,20 +79,20 @@ def test_a_node_tells_its_last_decision_and_what_it_has_told_since() -> None:
     assert outcomes == ["★ Acquired 1", "★ Acquired 1 · Lost 1", "★ Acquired 2"]
 
 
-def test_a_role_is_told_in_words_and_its_bug_by_name() -> None:
+def test_a_role_is_shown_in_words_and_its_bug_by_name() -> None:
     liar = played("synchronous/om", "corrupt c two_faced")
     buggy = played("consensus/paxos", setup={"bug": "stale_promise"})
     told = [node_view(p, None, s.state).role for p, s in (("c", liar), ("a1", buggy))]
     assert told == ["two faced", "acceptor, bug StalePromise"]
 
 
-def test_a_node_that_is_down_tells_since_when() -> None:
+def test_a_crashed_node_shows_when_it_crashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash a1", "deliver Prepare p1>a2", "step")
     assert not node_view("a1", None, session.state).up
     assert down_since(session.history, "a1") == 2
 
 
-def test_a_message_tells_its_age_its_origin_and_why_it_cannot_arrive() -> None:
+def test_a_message_shows_its_age_its_origin_and_why_it_is_blocked() -> None:
     session = paxos(
         "ask p1 Propose value=A",
         "duplicate m1",
@@ -112,7 +112,7 @@ def test_a_message_tells_its_age_its_origin_and_why_it_cannot_arrive() -> None:
 # ---- verdicts
 
 
-def test_a_violation_with_something_outside_is_no_bug() -> None:
+def test_a_violation_outside_the_model_is_not_a_bug() -> None:
     session = paxos(
         "ask p1 Propose value=A", "run fifo 15", "forge Accept p2>a1,a2 n=(9,p2) value=X",
         "deliver Accept p2>*",
@@ -130,7 +130,7 @@ def test_a_violation_with_something_outside_is_no_bug() -> None:
     )
 
 
-def test_a_violation_with_nothing_outside_is_a_bug() -> None:
+def test_a_violation_within_the_model_is_a_bug() -> None:
     session = Session(load("consensus/paxos"), {"bug": "decide_on_accept"})
     for command in ("ask p1 Propose value=A", "deliver *", "deliver *", "deliver Accept p1>a1"):
         session.say(command)
@@ -138,10 +138,10 @@ def test_a_violation_with_nothing_outside_is_a_bug() -> None:
     assert [(r.name, r.bug) for r in rows if r.word == "violated"] == [("only_chosen", True)]
 
 
-# ---- what would happen
+# ---- previews
 
 
-def test_a_preview_tells_the_change_and_marks_the_lines_that_would_run() -> None:
+def test_a_preview_shows_the_change_and_marks_the_lines_that_would_run() -> None:
     session = paxos("ask p1 Propose value=A")
     [m1, *_] = session.state.in_flight()
     found = preview(session, m1)
@@ -168,7 +168,7 @@ def test_a_refusal_runs_the_other_branch() -> None:
     assert "▸     self.promised = n" not in text
 
 
-def test_a_preview_says_what_each_condition_comes_to_and_with_which_values() -> None:
+def test_a_preview_shows_each_conditions_values_and_result() -> None:
     session = paxos("ask p1 Propose value=A", "deliver Prepare p1>*", "deliver Promise a1>p1")
     promise = next(f for f in session.state.in_flight() if f.envelope.src == "a2")
     told = [plain(each).strip() for each in preview_lines(preview(session, promise))]
@@ -179,7 +179,7 @@ def test_a_preview_says_what_each_condition_comes_to_and_with_which_values() -> 
     assert session.state == session.history.at(session.state.step)
 
 
-def test_what_a_condition_comes_to_stands_beside_it_where_there_is_room() -> None:
+def test_a_conditions_result_is_beside_it_if_it_fits() -> None:
     session = paxos("ask p1 Propose value=A")
     [m1, *_] = session.state.in_flight()
     found = preview(session, m1)
@@ -212,7 +212,7 @@ def test_the_preview_of_a_message_for_a_layer_is_that_of_its_handler_there() -> 
     assert "ofcons.read_ballot: 0 → 1" in found.effects
 
 
-def test_a_message_that_would_break_a_property_says_so() -> None:
+def test_a_preview_warns_of_a_violation() -> None:
     session = paxos(
         "ask p1 Propose value=A", "run fifo 15", "forge Accept p2>a1,a2 n=(9,p2) value=X",
         "deliver Accept p2>a1",
@@ -230,7 +230,7 @@ def test_a_forgery_is_previewed_at_each_receiver() -> None:
     assert len(session.state.flights) == 3
 
 
-def test_before_a_forgery_is_made_it_is_told_what_it_leaves_of_the_model() -> None:
+def test_a_forgerys_preview_names_the_assumptions_it_breaks() -> None:
     generals = Session(load("synchronous/om"), {"n": 4})
     generals.say("tick")
     lie = parse("forge Order c>l2 path=(c,) value=ATTACK")
@@ -272,7 +272,7 @@ def test_the_lane_of_a_node_that_is_down_is_broken() -> None:
     assert "┊" in plain(diagram_line(lanes, StepLog(session)[2], 2))
 
 
-def test_nothing_that_is_done_to_messages_mends_the_lane_of_a_node_that_is_down() -> None:
+def test_message_actions_keep_the_lane_of_a_crashed_node_dashed() -> None:
     session = paxos("ask p1 Propose value=A", "crash p1", "crash a1", "hold m1", "drop m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     hold, drop = (plain(diagram_line(lanes, step_log[n], 0)) for n in (4, 5))
@@ -280,7 +280,7 @@ def test_nothing_that_is_done_to_messages_mends_the_lane_of_a_node_that_is_down(
     assert drop.split()[1].startswith("├") and "m1──× ┊" in drop
 
 
-def test_a_crash_in_the_middle_of_a_step_stands_where_it_happens() -> None:
+def test_a_crash_during_a_step_is_drawn_where_it_happens() -> None:
     session = paxos("crash a1 after=1", "ask p1 Propose value=A", "deliver m1")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     planned, _, crashed = (plain(diagram_line(lanes, step_log[n], 0)) for n in (1, 2, 3))
@@ -289,7 +289,7 @@ def test_a_crash_in_the_middle_of_a_step_stands_where_it_happens() -> None:
     assert "m1──▶✖" in crashed and "a1 crashed in the middle of this step" in crashed
 
 
-def test_a_step_that_is_cut_short_afterwards_is_not_told_twice() -> None:
+def test_a_step_that_is_cut_short_afterwards_is_not_reported_twice() -> None:
     *_, crash = paxos("ask p1 Propose value=A", "crash p1 after=2").past()
     assert crash.note == "step 1 was cut short: 2 of its messages were never sent"
     assert crash.what is None
@@ -297,7 +297,7 @@ def test_a_step_that_is_cut_short_afterwards_is_not_told_twice() -> None:
     assert tick.told and not crash.told
 
 
-def test_where_room_is_short_a_row_says_more_beside_its_last_sign() -> None:
+def test_in_a_narrow_diagram_a_note_follows_the_last_symbol() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m3", "crash a3")
     step_log, pids = StepLog(session), session.world.rules.pids
     wide, narrow = (Lanes.fit(pids, columns) for columns in (120, 80))
@@ -308,7 +308,7 @@ def test_where_room_is_short_a_row_says_more_beside_its_last_sign() -> None:
     assert len({row.index(note) for row, note in notes}) == 1  # all in one column
 
 
-def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
+def test_text_too_long_for_its_lane_appears_in_full_in_the_note() -> None:
     session = paxos("ask p1 Propose value=something_long", "ask p2 Propose value=B")
     step_log, lanes = StepLog(session), Lanes.fit(session.world.rules.pids, 120)
     long, short = (plain(diagram_line(lanes, step_log[n], 0, columns=119)) for n in (1, 2))
@@ -317,7 +317,7 @@ def test_what_has_no_room_on_its_lane_stands_beside_the_lanes_in_full() -> None:
     assert "● Propose B   │" in short and "ask p2" not in short
 
 
-def test_the_mark_of_the_present_gives_way_to_what_a_step_says() -> None:
+def test_the_now_marker_is_dropped_before_a_steps_note() -> None:
     session = paxos("ask p1 Propose value=A")
     lanes, step = Lanes.fit(session.world.rules.pids, 80), StepLog(session)[1]
     roomy, tight = (plain(diagram_line(lanes, step, 1, columns=n)) for n in (80, 72))
@@ -325,7 +325,7 @@ def test_the_mark_of_the_present_gives_way_to_what_a_step_says() -> None:
     assert tight.startswith("▸") and tight.endswith("value=A")
 
 
-def test_the_chronicle_follows_the_line_when_it_branches() -> None:
+def test_the_step_log_follows_the_current_branch() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
     step_log = StepLog(session)
     assert step_log[2].event.command == "deliver m1"
@@ -337,13 +337,13 @@ def test_the_chronicle_follows_the_line_when_it_branches() -> None:
     assert len(step_log) == 2
 
 
-def test_a_step_is_told_in_a_sentence() -> None:
+def test_a_step_is_summarized_in_one_line() -> None:
     session = paxos("ask p1 Propose value=A", "deliver m1")
     [event] = session.past(range(2, 3))
     assert happened(event) == "Prepare (1,p1) p1>a1 · a1.promised (0,none) → (1,p1) · sends m4"
 
 
-# ---- what can be typed
+# ---- suggested commands
 
 
 def test_everything_that_is_suggested_can_be_done() -> None:
@@ -351,8 +351,8 @@ def test_everything_that_is_suggested_can_be_done() -> None:
     for line in lines:
         session = paxos("ask p1 Propose value=A", "crash a3", "cut p1>a2")
         verb, _, rest = line.partition(" ")
-        if verb == "until":  # a run that is found before it is carried out
-            with suppress(BadInput):  # this one may never come to be
+        if verb == "until":  # searched for before it is executed
+            with suppress(BadInput):  # the condition may never hold
                 session.do(until(session, rest))
         elif verb in VERBS:
             assert str(search_request.read(session, line)) == line
@@ -362,7 +362,7 @@ def test_everything_that_is_suggested_can_be_done() -> None:
     assert "deliver m2" not in lines and "deliver m3" not in lines
 
 
-def test_a_line_that_is_begun_is_completed_from_what_is_possible() -> None:
+def test_a_partial_command_is_completed_from_the_possible_ones() -> None:
     session = paxos("ask p1 Propose value=A")
     assert list(completions(session, "deliver m"))[:2] == ["deliver m1", "deliver m2"]
     assert next(completions(session, "cra")) == "crash p1"
