@@ -23,12 +23,8 @@ from playground.text.grammar import WORDS, parse
 from playground.text.property_names import full_title
 from playground.values import Map, text
 
-GOAL_PHRASES = {
-    "reached": "is reached",
-    "open": "is not reached yet",
-    "blocked": "is blocked",
-    "livelock": "is stuck in a livelock",
-}
+GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
+"""The verdicts on a goal that are unclear as a single word."""
 
 HISTORY = frozenset({"undo", "redo", "goto", "bookmark"})
 """Commands that move through the history. They are not suggested, as lanes undo only together."""
@@ -62,10 +58,12 @@ class LaneSummary:
 
     def __str__(self) -> str:
         outputs = ", ".join(f"{pid} {what}" for pid, what in self.outputs)
-        parts = [f"{self.full_title(goal)} {GOAL_PHRASES[word]}" for goal, word in self.goals]
+        parts = [
+            f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
+        ]
         parts.append(outputs)
         parts += [f"{pid} waits" for pid in self.partition_status.waiting]
-        parts += [f"{self.full_title(name)} is violated" for name in self.broken]
+        parts += [f"{self.full_title(name)}: violated" for name in self.broken]
         parts += [f"refused: {line}" for line in self.refused]
         return "; ".join(p for p in parts if p) or "nothing yet"
 

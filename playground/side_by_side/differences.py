@@ -32,7 +32,7 @@ def _verdicts(lane: LaneSummary, lanes: Sequence[LaneSummary]) -> Iterator[Cell]
     )  # all that matters to clients
     for goal, word in () if sufficient else lane.goals:
         if word not in TAGS or any(dict(other.goals).get(goal, word) != word for other in lanes):
-            yield f"{lane.short_title(goal)} {word}", TAGS.get(word, "bad")
+            yield f"{lane.short_title(goal)}: {word}", TAGS.get(word, "bad")
     for command in lane.refused:
         yield f"refused: {command}", "refusal"
 

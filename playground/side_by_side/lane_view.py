@@ -80,7 +80,7 @@ def verdicts(session: Session) -> Iterator[Line]:
     for verdict, names in groups.items():
         tag = TAGS.get(verdict, "bad")
         if names:
-            yield line((f"{SIGNS[verdict]} ", tag), f"{', '.join(names)} ", (verdict, tag))
+            yield line((f"{SIGNS[verdict]} ", tag), f"{', '.join(names)}: ", (verdict, tag))
     holding = sum(word == "holds" for word in words.values())
     if holding:
         counted = "1 property holds" if holding == 1 else f"{holding} properties hold"

@@ -174,7 +174,7 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
     items = []
     for row in sorted(property_rows(session, words), key=lambda row: row.word != "violated"):
         tag = tags.get(row.word, "bad")
-        ids = "".join(f" {each}" for each in row.ids)
+        ids = "".join(f" {each}" for each in row.ids if each != row.label)
         value = f":goto {row.step}" if row.word == "violated" else ""
         head = line(
             (f"{row.sign} {row.word:<9}", tag), (visible(row.title), "strong"), (ids, "dim")
