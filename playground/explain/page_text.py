@@ -77,12 +77,15 @@ def _folded_lines(lines: list[str]) -> list[str]:
     return lines if columns else [" ".join(lines)]
 
 
-_SIGNS = re.compile(r"`[^`]+`|(?<!\w)\*\w[^*]*\w\*(?!\w)|(?<= )\*(?= )|([*<\\])")
+_SIGNS = re.compile(
+    r"`[^`]+`|(?<![\w*])(?P<stars>\*{1,3})\w(?:[^*]*[\w.:!?])?(?P=stars)(?![\w*])|(?<= )\*(?= )"
+    r"|(?P<sign>[*<\\])"
+)
 
 
 def _escaped(string: str) -> str:
-    """Escape Markdown syntax, except for `code`, *emphasis* and a lone asterisk."""
-    return _SIGNS.sub(lambda found: f"\\{found[1]}" if found[1] else found[0], string)
+    """Escape Markdown syntax, except for `code`, *emphasis*, **bold** and a lone asterisk."""
+    return _SIGNS.sub(lambda found: f"\\{found[0]}" if found["sign"] else found[0], string)
 
 
 def _cell(string: str) -> str:

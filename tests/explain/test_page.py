@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from playground.catalog.catalog import load, names
@@ -121,3 +123,19 @@ def test_every_page_is_complete(name: str, costs: str, monkeypatch: pytest.Monke
 )
 def test_a_model_is_reported_in_sentences(model: Model, sentence: str) -> None:
     assert sentence in " ".join(model_sentences(model))
+
+
+@pytest.mark.parametrize(
+    ("written", "printed"),
+    [
+        ("**bold**, **two words.**, *n* and ***both***", None),
+        ("`a*b` and 2 * 3", None),
+        ("2**n or 3**m, a*b*c", r"2\*\*n or 3\*\*m, a\*b\*c"),
+        ("**unclosed* <p1>*", r"\*\*unclosed\* \<p1>\*"),
+    ],
+)
+def test_emphasis_is_kept_and_other_asterisks_are_escaped(
+    written: str, printed: str | None
+) -> None:
+    text = markdown(replace(PAXOS, doc=f"Title\n\n{written}"))
+    assert f"\n\n{printed or written}\n\n" in text
