@@ -9,7 +9,8 @@ Why      The primary waits for *all* live backups, so after a failover its succe
          committed command.  f+1 replicas tolerate f crashes, whereas Paxos needs 2f+1.  But Paxos
          tolerates false suspicions.  Here a single one causes split brain: two primaries that both
          answer clients.  A lease stops the old primary before the new one starts.  The primary then
-         cannot drop a suspected backup, or commands committed without it may be lost.
+         cannot drop a suspected backup, or commands committed without it may be lost.  So with a
+         lease, a crash of the backup stops the service.
 Roles    p1, p2, .. are replicas over a failure `detector`.  The first replica that is not suspected
          is the primary.  `Submit` gives a replica a command, which it forwards to the primary.
          With `lease` there are two replicas: p2 repeatedly promises not to take over for that long,
@@ -248,10 +249,12 @@ def setup(
 
 def model(nodes: Nodes) -> Model:
     """All replicas but one may crash permanently.  Messages arrive before any timeout.  With a
-    scripted detector there are no timing assumptions, and so no guarantees.
+    scripted detector there are no timing assumptions, and so no guarantees.  With a lease, a
+    crash of the backup stops the primary, so progress is not guaranteed.
     """
     told = any(Accuse in part.handlers for node in nodes for _, part in stack(node))
-    fifo = Model(links=("fifo",), crashes=len(nodes) - 1, recovery=False)
+    gives_up = ("committed",) if isinstance(nodes[0], Leased) else ()
+    fifo = Model(links=("fifo",), crashes=len(nodes) - 1, recovery=False, gives_up=gives_up)
     return fifo if told else replace(fifo, timing="timed", delay=Instant(4))
 
 

@@ -12,6 +12,7 @@ from playground.protocol.logs import Submit
 from playground.search import Faults, search
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
+from playground.session.verdicts import promised
 from playground.text.errors import BadInput
 from protocols.replication import primary_backup
 from tests.helpers import played, session
@@ -102,3 +103,13 @@ def test_the_late_takeover_of_a_crashed_primary_does_not_stop_failover():
     setup = {"n": 4, "detector": "detectors/scripted"}
     run = played("replication/primary_backup", *second, *late, setup=setup)
     assert run.world.nodes["p4"].primary == "p4"
+
+
+def test_with_a_lease_a_crash_of_the_backup_stops_the_primary_as_the_model_admits() -> None:
+    stopped = "crash p2", "ask p1 Submit command=A", "run live 100"
+    leased = played(NAME, *stopped, setup={"n": 2, "lease": 10})
+    assert vars(leased.world.nodes["p1"])["done"] == 0 and leased.outside() == []
+    assert not promised(leased.world.rules.model, primary_backup.committed)
+    plain = played(NAME, *stopped, setup={"n": 2})
+    assert vars(plain.world.nodes["p1"])["done"] == 1
+    assert promised(plain.world.rules.model, primary_backup.committed)
