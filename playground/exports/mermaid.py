@@ -54,8 +54,8 @@ def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
     else:
         over = names.get(event.pid or "", src or all_nodes)
         yield f"Note over {over}: {_escaped(event.command + note)}"
-    for pid, told in event.told:
-        yield f"Note over {names[pid]}: {_escaped(event_text(told))}"
+    for pid, output in event.told:
+        yield f"Note over {names[pid]}: {_escaped(event_text(output))}"
     for name, why in event.broken:
         yield f"Note over {all_nodes}: {_escaped(f'{name} is violated: {why}')}"
 

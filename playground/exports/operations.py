@@ -30,7 +30,7 @@ def as_jepsen(session: Session) -> str:
             "registers/abd_atomic"
         )
     rows = "".join(f"{{:index {i}, {entry}}}\n" for i, entry in enumerate(entries))
-    keyed = any(isinstance(told, Get | Put) for _, told in _client_events(session))
+    keyed = any(isinstance(event, Get | Put) for _, event in _client_events(session))
     return (KEYED if keyed else "") + rows
 
 
@@ -59,9 +59,9 @@ def _client_events(session: Session) -> Iterator[tuple[Pid, Event]]:
 
 def _entry(process: int, kind: str, asked: Read | Write, value: Value | None) -> str:
     shown = value if isinstance(value, str) else text(value)
-    told = "nil" if value is None else quoted(shown)
+    literal = "nil" if value is None else quoted(shown)
     if isinstance(asked, Get | Put):
         key: object = asked.key
-        told = f"[{quoted(key) if isinstance(key, str) else json.dumps(key)} {told}]"
+        literal = f"[{quoted(key) if isinstance(key, str) else json.dumps(key)} {literal}]"
     name = "write" if isinstance(asked, Write) else "read"
-    return f":process {process}, :type :{kind}, :f :{name}, :value {told}"
+    return f":process {process}, :type :{kind}, :f :{name}, :value {literal}"

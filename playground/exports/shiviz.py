@@ -42,9 +42,9 @@ def _entries(session: Session) -> Iterator[str]:
 def _describe(event: StepRecord, pid: Pid) -> str:
     """Describe the delivered message or the command, and its effects at this node."""
     came = event.what if event.action == "deliver" else None
-    told = [output for source, output in event.told if source == pid]
+    outputs = [output for source, output in event.told if source == pid]
     own = replace(event, sent=tuple(f for f in event.sent if f.envelope.src == pid))
     parts = [f"{event.id} {positional(came)}" if came else event.command]
     parts += [event.note] if event.note else []
     parts += [own.sends] if own.sent else []
-    return " · ".join([*parts, *(f"outputs {positional(output)}" for output in told)])
+    return " · ".join([*parts, *(f"outputs {positional(output)}" for output in outputs)])

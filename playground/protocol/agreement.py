@@ -68,8 +68,8 @@ def proposed(system: System) -> dict[Pid, Value]:
 @always("C1", sees=[decisions], needs=LOCK_STEP, label="Agreement")
 def agreement(system: System) -> Verdict:
     """No two loyal generals decide differently."""
-    told = sorted((pid, d.value) for pid, d in system.seen(decisions) if pid in loyal(system))
-    return at_most_one("decided", told)
+    facts = sorted((pid, d.value) for pid, d in system.seen(decisions) if pid in loyal(system))
+    return at_most_one("decided", facts)
 
 
 @always("C2", sees=[decisions], needs=LOCK_STEP, label="Validity")
@@ -87,8 +87,8 @@ def unanimity(system: System) -> Verdict:
 @always("V1", sees=[vectors], needs=LOCK_STEP, label="Vector Agreement")
 def one_vector(system: System) -> Verdict:
     """All loyal generals learn the same vector."""
-    told = ((pid, str(v.values)) for pid, v in system.seen(vectors) if pid in loyal(system))
-    return at_most_one("learned", sorted(told))
+    facts = ((pid, str(v.values)) for pid, v in system.seen(vectors) if pid in loyal(system))
+    return at_most_one("learned", sorted(facts))
 
 
 @always("V2", sees=[vectors], needs=LOCK_STEP, label="Vector Validity")
@@ -97,8 +97,8 @@ def truth(system: System) -> Verdict:
     for pid, vector in sorted(system.seen(vectors), key=repr):
         for other, value in proposed(system).items():
             if pid in loyal(system) and vector.values.get(other) != value:
-                said = vector.values.get(other)
-                return Clash(f"{other} proposed {value}, but {pid} learned {said}")
+                entry = vector.values.get(other)
+                return Clash(f"{other} proposed {value}, but {pid} learned {entry}")
     return True
 
 
@@ -117,9 +117,9 @@ def learned(system: System) -> Verdict:
 @picture(sees=[vectors])
 def knowledge(system: System) -> Table:
     """The vector of proposals that each general has learned."""
-    told = dict(sorted(system.seen(vectors), key=repr))
-    about = sorted({of for vector in told.values() for of in vector.values})
-    rows = [[pid, *_marked(vector.values.get(of) for of in about)] for pid, vector in told.items()]
+    facts = dict(sorted(system.seen(vectors), key=repr))
+    about = sorted({of for vector in facts.values() for of in vector.values})
+    rows = [[pid, *_marked(vector.values.get(of) for of in about)] for pid, vector in facts.items()]
     return Table(["learned of", *about], rows)
 
 

@@ -96,17 +96,17 @@ class Log(NamedTuple):
 
 @lru_cache(maxsize=10_000)
 def _log(pid: Pid, events: tuple[Event, ...]) -> Log:
-    said, heard = Counter[tuple[Pid, Payload]](), Counter[tuple[Pid, Payload]]()
+    broadcasts, receipts = Counter[tuple[Pid, Payload]](), Counter[tuple[Pid, Payload]]()
     delivered, known = list[Copy](), dict[Copy, None]()
     knew: dict[Copy, tuple[Copy, ...]] = {}
     for event in events:
         if isinstance(event, Delivered):
-            heard[event.sender, event.m] += 1
-            copy = Copy(event.sender, event.m, heard[event.sender, event.m])
+            receipts[event.sender, event.m] += 1
+            copy = Copy(event.sender, event.m, receipts[event.sender, event.m])
             delivered.append(copy)
         elif isinstance(event, Broadcast):
-            said[pid, event.m] += 1
-            copy = Copy(pid, event.m, said[pid, event.m])
+            broadcasts[pid, event.m] += 1
+            copy = Copy(pid, event.m, broadcasts[pid, event.m])
             knew[copy] = tuple(known)
         known[copy] = None
     return Log(tuple(delivered), knew)
@@ -117,7 +117,7 @@ def read(system: System) -> dict[Pid, Log]:
     events: dict[Pid, list[Event]] = {}
     for pid, event in system.told(history):
         events.setdefault(pid, []).append(event)
-    return {pid: _log(pid, tuple(told)) for pid, told in events.items()}
+    return {pid: _log(pid, tuple(items)) for pid, items in events.items()}
 
 
 @picture(sees=[history])
@@ -229,6 +229,6 @@ def uniform_agreement(system: System) -> Verdict:
 def _all_have(system: System, counted: set[Pid]) -> bool:
     """Return whether all running processes have delivered what any process in `counted` has."""
     every = read(system)
-    told = {copy for pid, log in every.items() if pid in counted for copy in log.delivered}
+    required = {copy for pid, log in every.items() if pid in counted for copy in log.delivered}
     up = [every.get(p.pid, Log()) for p in system.up(Role)]
-    return bool(every) and all(told <= {*log.delivered} for log in up)
+    return bool(every) and all(required <= {*log.delivered} for log in up)

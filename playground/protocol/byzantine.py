@@ -123,7 +123,7 @@ def orders(system: System) -> Table:
     """The decision of each loyal general."""
     pids = dict.fromkeys(general.pid for general in system.all(Role))  # a node may have layers
     traitors = pids.keys() - {general.pid for general in system.correct(Role)}
-    told = sorted(system.seen(decisions), key=repr)
-    cells: dict[tuple[str, Pid], object] = {("decided", pid): d.value for pid, d in told}
+    facts = sorted(system.seen(decisions), key=repr)
+    cells: dict[tuple[str, Pid], object] = {("decided", pid): d.value for pid, d in facts}
     cells |= {("decided", pid): Cell("traitor", "dim") for pid in traitors}
     return grid("", ["decided"], pids, cells)

@@ -199,9 +199,9 @@ def outcomes(system: System) -> dict[Pid, Cell]:
     found = dict.fromkeys(_voters(system, "yes"), IN_DOUBT)
     agreed = agreement(system)
     for pid, _ in system.seen(decisions):
-        said = "+".join(sorted(d.outcome for p, d in system.seen(decisions) if p == pid))
-        mark: Mark = "good" if said == "commit" else "strong"
-        found[pid] = Cell(said, mark) if agreed else Cell(f"{said} ✗", "bad")
+        shown = "+".join(sorted(d.outcome for p, d in system.seen(decisions) if p == pid))
+        mark: Mark = "good" if shown == "commit" else "strong"
+        found[pid] = Cell(shown, mark) if agreed else Cell(f"{shown} ✗", "bad")
     return found
 
 

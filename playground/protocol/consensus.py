@@ -86,12 +86,13 @@ def irrevocable(system: System) -> Verdict:
 @picture(sees=[proposals, decisions])
 def proposed_and_decided(system: System) -> Table:
     """The proposal and the decision of each process."""
-    asked, told = sorted(system.seen(proposals), key=repr), sorted(system.seen(decisions), key=repr)
-    agreed = len({decided.value for _, decided in told}) == 1
+    asked = sorted(system.seen(proposals), key=repr)
+    facts = sorted(system.seen(decisions), key=repr)
+    agreed = len({decided.value for _, decided in facts}) == 1
     cells: dict[tuple[str, str], Any] = {("proposed", pid): p.value for pid, p in asked}
-    for pid, _ in told:
-        said = "+".join(str(decided.value) for who, decided in told if who == pid)
-        cells["decided", pid] = Cell(said, "good") if agreed else Cell(f"{said} ✗", "bad")
+    for pid, _ in facts:
+        shown = "+".join(str(decided.value) for who, decided in facts if who == pid)
+        cells["decided", pid] = Cell(shown, "good") if agreed else Cell(f"{shown} ✗", "bad")
     pids = dict.fromkeys(node.pid for node in system.all(Role))  # a node may have layers
     for pid in crashed(system):
         cells.setdefault(("decided", pid), Cell("down", "dim"))

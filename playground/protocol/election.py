@@ -49,7 +49,7 @@ def one_leader(system: System) -> Verdict:
 @always("LE.S2", sees=[results], label="Agreement")
 def agreement(system: System) -> Verdict:
     """All processes elect the same leader."""
-    return at_most_one("follows", ((pid, told.leader) for pid, told in system.seen(results)))
+    return at_most_one("follows", ((pid, result.leader) for pid, result in system.seen(results)))
 
 
 @eventually("LE.L1", lasting=False, label="Termination")

@@ -72,16 +72,16 @@ def served(system: System) -> Verdict:
 @picture(sees=[visits])
 def visits_over_time(system: System) -> Timeline:
     """When each process waited and when it was in the critical section."""
-    told = system.told(visits)
-    shared = _shared(told)
-    return Timeline([(p.pid, _bars(p.pid, told, shared)) for p in system.all(Competitor)])
+    events = system.told(visits)
+    shared = _shared(events)
+    return Timeline([(p.pid, _bars(p.pid, events, shared)) for p in system.all(Competitor)])
 
 
-def _shared(told: Told) -> set[int]:
+def _shared(events: Told) -> set[int]:
     """Return the start positions of critical sections that overlap another one."""
     inside: dict[Pid, int] = {}
     shared: set[int] = set()
-    for at, (pid, event) in enumerate(told):
+    for at, (pid, event) in enumerate(events):
         if isinstance(event, Entered):
             inside[pid] = at
         elif not isinstance(event, Enter):
@@ -91,10 +91,10 @@ def _shared(told: Told) -> set[int]:
     return shared
 
 
-def _bars(pid: Pid, told: Told, shared: set[int]) -> list[Bar]:
+def _bars(pid: Pid, events: Told, shared: set[int]) -> list[Bar]:
     """Return a bar for each period of waiting or critical section; the last may be open."""
     bars: list[Bar] = []
-    for start, end, event in periods(told, pid):
+    for start, end, event in periods(events, pid):
         if isinstance(event, Enter) and bars and bars[-1].end == start:  # asking again is ignored
             bars[-1] = Bar(bars[-1].start, end, bars[-1].text, bars[-1].mark)
         elif isinstance(event, Enter):

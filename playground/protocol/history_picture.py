@@ -68,8 +68,8 @@ def _order(order: Sequence[Operation]) -> str:
     same = [op for op in order if op.key == key]
     if not any(a.concurrent(b) for a, b in pairwise(same[-RECENT:])):
         return ""
-    told = ["…"] * (len(same) > RECENT) + [f"{op.process} {_brief(op)}" for op in same[-RECENT:]]
-    return f"possible order: {', '.join(told)}"
+    parts = ["…"] * (len(same) > RECENT) + [f"{op.process} {_brief(op)}" for op in same[-RECENT:]]
+    return f"possible order: {', '.join(parts)}"
 
 
 def _with_process(op: Operation) -> str:

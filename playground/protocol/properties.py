@@ -255,11 +255,11 @@ def at_most_one(verb: str, facts: Iterable[tuple[Pid, Any]]) -> Verdict:
 
     Otherwise `at_most_one("decided", ...)` returns a Clash such as "p1 decided A, p2 decided B".
     """
-    told = list(facts)
-    if len({value for _, value in told}) <= 1:
+    pairs = list(facts)
+    if len({value for _, value in pairs}) <= 1:
         return True
     first: dict[Any, Pid] = {}
-    for pid, value in sorted(told, key=repr):
+    for pid, value in sorted(pairs, key=repr):
         first.setdefault(value, pid)
     return Clash(", ".join(f"{pid} {verb} {text(value)}" for value, pid in first.items()))
 
@@ -272,6 +272,6 @@ def at_most_one_per(thing: str, verb: str, facts: Iterable[tuple[Any, Pid, Any]]
     about: dict[Any, list[tuple[Pid, Any]]] = {}
     for one, pid, value in facts:
         about.setdefault(one, []).append((pid, value))
-    verdicts = [(one, at_most_one(verb, told)) for one, told in about.items()]
+    verdicts = [(one, at_most_one(verb, pairs)) for one, pairs in about.items()]
     clashes = [f"{thing} {text(one)}: {verdict}" for one, verdict in verdicts if not verdict]
     return Clash(min(clashes)) if clashes else True

@@ -205,8 +205,8 @@ class _Reading:
 
     def _complete(self, entry: Entry, op: Operation) -> None:
         """Check that a response repeats the invocation's argument, or take the argument from it."""
-        told = entry.value is not None
-        value = self.model.argument(replace(entry, key=op.key)) if told else None
+        has_value = entry.value is not None
+        value = self.model.argument(replace(entry, key=op.key)) if has_value else None
         if value is not None and op.value is None:
             self.recorder.amend(op.process, value)
         elif value not in (None, op.value):

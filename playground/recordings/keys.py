@@ -20,11 +20,11 @@ def by_key(found: list[Entry]) -> list[Entry]:
     """
     if any(e.key is not None for e in found):
         return found
-    told = [e for e in found if isinstance(e.value, tuple) or e.type in ("invoke", "ok")]
-    asked = [e for e in told if e.f in ASKS and e.type == "invoke"]
+    valued = [e for e in found if isinstance(e.value, tuple) or e.type in ("invoke", "ok")]
+    asked = [e for e in valued if e.f in ASKS and e.type == "invoke"]
     if not asked:
-        asked = [e for e in told if e.f == "cas" and _parts(e) == 3]
-    if asked and all(map(_asks, asked)) and all(map(_has_key, told)):
+        asked = [e for e in valued if e.f == "cas" and _parts(e) == 3]
+    if asked and all(map(_asks, asked)) and all(map(_has_key, valued)):
         return list(map(_split, found))
     return found
 

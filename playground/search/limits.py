@@ -26,8 +26,8 @@ def untried(
     found += _time(start, faults)
     asks = [action for action in faults.extra if isinstance(action, Ask)]
     if any(map(beliefs, start.nodes.values())):
-        told = sum(isinstance(ask.input, Oracle) for ask in asks)
-        found.append(_count(told, "failure detector mistake" if liveness else "oracle event"))
+        reports = sum(isinstance(ask.input, Oracle) for ask in asks)
+        found.append(_count(reports, "failure detector mistake" if liveness else "oracle event"))
     inputs = sum(1 + len(ask.then) for ask in asks if not isinstance(ask.input, Oracle))
     found.append(_count(inputs, "input") + (" at the start" if liveness and inputs else ""))
     if liveness:

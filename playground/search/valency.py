@@ -76,5 +76,5 @@ def _decided(
     system: System, decisions: list[Observation[Any]], traitors: frozenset[Pid]
 ) -> set[Any]:
     """Return the values that correct nodes have decided: the first field of each Decision."""
-    told = (fact for o in decisions for fact in system.seen(o))
-    return {next(iter(decision)) for pid, decision in told if pid not in traitors}
+    facts = (fact for o in decisions for fact in system.seen(o))
+    return {next(iter(decision)) for pid, decision in facts if pid not in traitors}

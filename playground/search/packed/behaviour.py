@@ -95,7 +95,7 @@ class Reaction(NamedTuple):
 
     body: int
     facts: Facts | None  # None: nothing was observed
-    told: Traces  # (): no trace grew
+    traced: Traces  # (): no trace grew
     sent: tuple[Envelope, ...]
     effects: int
 
@@ -187,10 +187,10 @@ class Behaviour:
         k = self.start.rules.observed.index(observation)
         return (self._traces if k in self._traces else self._sets).index(k)
 
-    def ghosts(self, facts: Facts, told: Traces) -> tuple[Any, ...]:
+    def ghosts(self, facts: Facts, traced: Traces) -> tuple[Any, ...]:
         """Join sets and traces into `World.ghosts`; the inverse of `seen`, without signatures."""
         parts = dict(zip(self._sets, facts[:-1], strict=True))
-        parts |= dict(zip(self._traces, told, strict=True))  # type: ignore[arg-type]
+        parts |= dict(zip(self._traces, traced, strict=True))  # type: ignore[arg-type]
         return tuple(parts[k] for k in sorted(parts))
 
     def react(self, i: int, body: int, action: Action, now: Instant | None = None) -> Reaction:
@@ -209,9 +209,9 @@ class Behaviour:
         network = self._empty.put(action.envelope) if isinstance(action, Deliver) else None
         before = self.alone(i, self.bodies[i][body], network, now)
         world = perform(replace_record(before, tampered=True), action).world
-        facts, told = self.seen(world.ghosts, world.spoken)  # a preset crash still happens
+        facts, traced = self.seen(world.ghosts, world.spoken)  # a preset crash still happens
         after = self.body_id(i, self._body(world, self.pids[i]))
-        return Reaction(after, facts if any(facts) else None, told if any(told) else (), (), 0)
+        return Reaction(after, facts if any(facts) else None, traced if any(traced) else (), (), 0)
 
     def forget(self, i: int) -> None:
         """Stop caching this node's transitions, and check only a sample for determinism."""
@@ -293,7 +293,7 @@ class Behaviour:
         if self._trusting and isinstance(action, Deliver) and self._is_ignored_again(state, action):
             self._calls[i] += 1
             return Reaction(body, None, (), (), 0)
-        after, facts, told, sent, node_steps = self._perform(i, state, action, now)
+        after, facts, traced, sent, node_steps = self._perform(i, state, action, now)
         if self._trusting and now is None and not sent and after == state:
             self._ignored.add(action)
         sampled = self._calls[i] % SAMPLE == 0
@@ -307,11 +307,11 @@ class Behaviour:
             self.note(node_steps)
         # The network has already merged equal messages of one step, so look at the effects.
         sends = [e.message for h in node_steps for e in h.effects if type(e) is Send]
-        self.collisions.check(chain(sends, *facts[:-1], *told))
+        self.collisions.check(chain(sends, *facts[:-1], *traced))
         return Reaction(
             self.body_id(i, after),
             None if facts == self.no_facts else facts,
-            () if told == self.no_traces else told,
+            () if traced == self.no_traces else traced,
             sent,
             sum(len(list(h.effects)) for h in node_steps),
         )
@@ -357,9 +357,9 @@ class Behaviour:
         except HandlerFailed as failed:
             raise Raised(_raised(failed, body.role), action) from failed
         world = step.world
-        facts, told = self.seen(world.ghosts, world.spoken)
+        facts, traced = self.seen(world.ghosts, world.spoken)
         after = self._body(world, self.pids[i])
-        return after, facts, told, tuple(world.network), step.node_steps
+        return after, facts, traced, tuple(world.network), step.node_steps
 
 
 @lru_cache(maxsize=1024)

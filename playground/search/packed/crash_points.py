@@ -24,7 +24,7 @@ def interrupted(
     pairs  a property compares successive states, so a step that ends in a crash is not two steps
     """
     whole = behaviour.react(i, body, action, now)
-    observed = whole.facts or whole.told or isinstance(action, Ask | Tick)
+    observed = whole.facts or whole.traced or isinstance(action, Ask | Tick)
     crash = Crash(behaviour.pids[i])
     # Unless the step writes to disk, or other nodes take it too, it looks like a plain crash.
     joint = pairs and (
@@ -43,7 +43,7 @@ def interrupted(
             return  # the node has no handler for this event
         if not needed:
             before = behaviour.react(i, body, crash, now)
-            if isinstance(action, Tick) and before.told:
+            if isinstance(action, Tick) and before.traced:
                 yield k, cut  # a history shows the crash among the outputs of the other nodes
                 continue
             if not cut.sent and _same(cut, before):
@@ -68,9 +68,9 @@ def _crashed(behaviour: Behaviour, i: int, body: int, now: Instant | None) -> in
 def _same(cut: Reaction, *steps: Reaction) -> bool:
     """Return whether these steps give the same state and observations as the interrupted one."""
     facts = zip(*(step.facts for step in steps if step.facts), strict=True)
-    told = zip(*(step.told for step in steps if step.told), strict=True)
+    traced = zip(*(step.traced for step in steps if step.traced), strict=True)
     return (
         cut.body == steps[-1].body
         and (cut.facts or ()) == tuple(frozenset().union(*parts) for parts in facts)
-        and cut.told == tuple(sum(parts, ()) for parts in told)
+        and cut.traced == tuple(sum(parts, ()) for parts in traced)
     )

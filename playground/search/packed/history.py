@@ -31,23 +31,23 @@ class Histories:
         nothing = tuple(trace.none for trace in traces)
         self.at = bits.field(width)
         self.mask = (1 << width) - 1 << self.at
-        self.told: list[Traces] = [nothing]
+        self.traced: list[Traces] = [nothing]
         self._traces = traces
         self._width = width
         self._numbers = {nothing: 0}
         self._appends: dict[Traces, Memo] = {}
 
-    def number(self, told: Traces) -> int:
-        found = self._numbers.get(told)
+    def number(self, traced: Traces) -> int:
+        found = self._numbers.get(traced)
         if found is None:
-            found = self._numbers[told] = len(self.told)
-            self.told.append(told)
+            found = self._numbers[traced] = len(self.traced)
+            self.traced.append(traced)
             if found >> self._width:
                 raise Overflow("history")
         return found
 
     def of(self, world: int) -> Traces:
-        return self.told[(world & self.mask) >> self.at]
+        return self.traced[(world & self.mask) >> self.at]
 
     def longer(self, world: int, news: Traces) -> int:
         """Return the world with these events appended to its history."""
@@ -61,9 +61,9 @@ class Histories:
         return found
 
     def _delta(self, news: Traces, field: int) -> int:
-        each = zip(self._traces, self.told[field >> self.at], news, strict=True)
-        told = tuple(trace.longer(a, b) for trace, a, b in each)
-        return (self.number(told) << self.at) - field
+        each = zip(self._traces, self.traced[field >> self.at], news, strict=True)
+        traced = tuple(trace.longer(a, b) for trace, a, b in each)
+        return (self.number(traced) << self.at) - field
 
 
 class WithHistory:
@@ -94,7 +94,7 @@ class WithHistory:
         return self.below.put(world, sent)
 
     def compile(self, move: Move) -> Any:
-        return self.below.compile(move), self.history.append(move.told) if move.told else None
+        return self.below.compile(move), self.history.append(move.traced) if move.traced else None
 
     def after(self, world: int, step: Any) -> int:
         after = self.below.after(world, step[0])

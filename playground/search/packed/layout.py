@@ -86,13 +86,13 @@ class Layout:
     def pack(self, world: World) -> int:
         """Pack a world, with all fault budgets unspent."""
         packed = 0
-        facts, told = self.behaviour.seen(world.ghosts, world.spoken)
+        facts, traced = self.behaviour.seen(world.ghosts, world.spoken)
         for i, body in enumerate(self.behaviour.split(world)):
             own = self._facts_of(facts, self.pids[i])
             packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
             packed |= self.ghost[i].number(own) << self.ghosts[i].at
-        if isinstance(self.network, WithHistory) and told != self.behaviour.no_traces:
-            packed = self.network.history.longer(packed, told)
+        if isinstance(self.network, WithHistory) and traced != self.behaviour.no_traces:
+            packed = self.network.history.longer(packed, traced)
         for name, most in self._totals.items():
             packed |= most << self.budgets[name].at
         for _, _, bit in self.extras:
@@ -123,7 +123,7 @@ class Layout:
             crash_points=Map(
                 (pid, body.crash_point) for pid, body in each if body.crash_point is not None
             ),
-            ghosts=self.behaviour.ghosts(facts, self.told(packed)),
+            ghosts=self.behaviour.ghosts(facts, self.traced(packed)),
             corrupt=self.start.corrupt,
             tampered=self.start.tampered,
             spoken=facts[-1],
@@ -154,9 +154,9 @@ class Layout:
     @property
     def histories(self) -> list[Traces]:
         """All histories that have occurred in any world."""
-        return self.network.history.told if isinstance(self.network, WithHistory) else []
+        return self.network.history.traced if isinstance(self.network, WithHistory) else []
 
-    def told(self, packed: int) -> Traces:
+    def traced(self, packed: int) -> Traces:
         """Return a world's history: the events of each observed trace."""
         return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
 

@@ -50,15 +50,15 @@ class Move(NamedTuple):
     """A transition of a packed world.
 
     actions  the core actions that it consists of
-    delta    the difference that it adds to the world, apart from `sent` and `told`
+    delta    the difference that it adds to the world, apart from `sent` and `traced`
     sent     the messages that it sends
-    told     the events that it appends to each observed trace; () if there are none
+    traced   the events that it appends to each observed trace; () if there are none
     """
 
     actions: tuple[Action, ...]
     delta: int
     sent: tuple[Envelope, ...] = ()
-    told: Traces = ()
+    traced: Traces = ()
 
 
 class StepCache(dict[int, Steps]):

@@ -36,8 +36,8 @@ def round_moves(space: Space, world: int) -> Iterator[Move]:
 
 
 def _joined(tick: Move, part: Move) -> Move:
-    told = tick.told or part.told
-    if tick.told and part.told:
-        told = tuple(a + b for a, b in zip(tick.told, part.told, strict=True))
+    traced = tick.traced or part.traced
+    if tick.traced and part.traced:
+        traced = tuple(a + b for a, b in zip(tick.traced, part.traced, strict=True))
     actions = (*tick.actions[:-1], *part.actions)
-    return Move(actions, tick.delta + part.delta, tick.sent + part.sent, told)
+    return Move(actions, tick.delta + part.delta, tick.sent + part.sent, traced)

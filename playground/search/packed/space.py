@@ -290,9 +290,9 @@ class Space(Layout):
         reaction = self._reaction(i, bits, number, *actions)
         changed = self._change(i, bits, number, reaction)
         # A message without effect may as well stay in flight, unless something waits for it.
-        effective = self.patient or changed or reaction.sent or reaction.told
+        effective = self.patient or changed or reaction.sent or reaction.traced
         if effective:
-            yield Move(actions, cost + changed, reaction.sent, reaction.told)
+            yield Move(actions, cost + changed, reaction.sent, reaction.traced)
         for cut in self._cut_short(i, bits, number, action, cost, *before):
             # Even such a step may write a value to disk and restore the old one before it ends.
             if effective or cut.delta - cost != next(self.crashes(i, bits)).delta:
@@ -312,7 +312,7 @@ class Space(Layout):
             every=self.exact, loses=waits and isinstance(action, Deliver), pairs=self.pairs,
         ):  # fmt: skip
             actions = (*before, Crash(self.pids[i], k), action)
-            yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.told)
+            yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.traced)
 
     def _change(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
         """Return the delta of a reaction on its node's fields."""
@@ -359,7 +359,7 @@ class Space(Layout):
     def _local(self, i: int, bits: int, number: int, action: Action, cost: int) -> Move:
         reaction = self._reaction(i, bits, number, action)
         delta = cost + self._change(i, bits, number, reaction)
-        return Move((action,), delta, reaction.sent, reaction.told)
+        return Move((action,), delta, reaction.sent, reaction.traced)
 
     def _forgeries(self, i: int, bits: int) -> Iterator[Move]:
         if not (self._forgeries_to[i] and self._left(bits, "forgeries")):
@@ -390,7 +390,7 @@ class Space(Layout):
                 if self._left(bits, "duplicates"):
                     actions = (forge, Duplicate(e), *move.actions[1:])
                     delta = move.delta + self._cost("duplicates")
-                    yield Move(actions, delta, (*move.sent, e), move.told)
+                    yield Move(actions, delta, (*move.sent, e), move.traced)
 
     def arrival(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action

@@ -76,10 +76,10 @@ class Asynchronous(Regions):
         sent, shared, past = key
         sets = [closure.states for closure in region]
         for i, closure in enumerate(region):
-            for more, told, states in closure.exits:
+            for more, traced, states in closure.exits:
                 after = sets.copy()
                 after[i] = states
-                self._add((sent | more, self.space.with_events(shared, told), past), after)
+                self._add((sent | more, self.space.with_events(shared, traced), past), after)
         if self.space.timed:
             self._wait(key, sets)
 
@@ -98,7 +98,7 @@ class Asynchronous(Regions):
             heappush(self._queue, (time, events + sent.bit_count(), key))
 
     def _age_of(self, shared: int) -> tuple[float, int]:
-        return float(self.space.time(shared) or 0), sum(map(len, self.space.told(shared)))
+        return float(self.space.time(shared) or 0), sum(map(len, self.space.traced(shared)))
 
     def _close(self, node: Automaton, first: States, messages: int, share: Spent) -> Closure:
         """Follow the steps that send nothing new and add nothing to a history."""
@@ -109,11 +109,11 @@ class Asynchronous(Regions):
         for state in todo:
             if self._is_wasteful(state, seen):
                 continue
-            for needs, after, sent, told in node.edges(state, inbox):
+            for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & absent or ((state ^ after) & left and not within(after & left, share)):
                     continue
-                if told or sent & absent:
-                    exits[sent & absent, told].add(after)
+                if traced or sent & absent:
+                    exits[sent & absent, traced].add(after)
                 elif after not in seen:
                     seen.add(after)
                     todo.append(after)
@@ -131,8 +131,8 @@ class Asynchronous(Regions):
     def _answers(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
         """Return the messages that a node can send without excluding any state but crashed ones."""
         answers = 0
-        for sent, told, after in exits:
-            if not told and after <= states and self._crashes_to(node, after, states - after):
+        for sent, traced, after in exits:
+            if not traced and after <= states and self._crashes_to(node, after, states - after):
                 answers |= sent
         return answers
 

@@ -31,14 +31,14 @@ class Edge(NamedTuple):
     needs: int
     after: int
     sent: int
-    told: Traces
+    traced: Traces
 
 
 class Exit(NamedTuple):
     """An externally visible step of a node, with all states that it may lead to."""
 
     sent: int
-    told: Traces
+    traced: Traces
     states: States
 
 
@@ -147,7 +147,7 @@ class Automaton:
                 wholes[move.actions[-1]] = move
             elif (whole := wholes.get(move.actions[-1])) and self._crashes_to(state, whole, after):
                 sent += whole.sent
-            yield Edge(needs, after, self._messages.bits(sent), move.told)
+            yield Edge(needs, after, self._messages.bits(sent), move.traced)
 
     def _crashes_to(self, state: int, whole: Move, after: int) -> bool:
         done = state + whole.delta

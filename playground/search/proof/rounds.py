@@ -56,7 +56,7 @@ class Rounds(Regions):
     def _next(self, history: int, exits: Sequence[Exit]) -> Round:
         sent = 0
         for each in exits:
-            sent, history = sent | each.sent, self.space.with_events(history, each.told)
+            sent, history = sent | each.sent, self.space.with_events(history, each.traced)
         return sent, history, tuple(each.states for each in exits)
 
     def _add(self, begun: Round) -> None:
@@ -86,10 +86,10 @@ class Rounds(Regions):
         seen = set(todo)
         for state, missing in todo:
             self.effort.spend(STATE)
-            for needs, after, sent, told in node.edges(state, inbox):
+            for needs, after, sent, traced in node.edges(state, inbox):
                 if needs & ~inbox or not within(after & left, share):
                     continue
-                if sent or told:
+                if sent or traced:
                     raise Unsupported("nodes send or output in the middle of a round")
                 if (then := (after, missing & ~needs)) not in seen:
                     seen.add(then)
@@ -103,7 +103,7 @@ class Rounds(Regions):
             if not self.space.body(node.i, state).options:
                 self.effort.spend(CALL)
                 move = self.space.tick_of(node.i, state)
-                exits[self.messages.bits(move.sent), move.told].add(state + move.delta)
+                exits[self.messages.bits(move.sent), move.traced].add(state + move.delta)
                 steps.add((state, state + move.delta))
         ways = [Exit(*noticed, node.interned(after)) for noticed, after in exits.items()]
         return ways, frozenset(steps)

@@ -214,5 +214,5 @@ def _all_seen(space: Space, observation: Observation[F]) -> Iterator[Collection[
     """Yield every value that an observation had in any world, per node or as a trace."""
     k = space.behaviour.place(observation)
     if isinstance(observation, Trace):
-        return (told[k] for told in space.histories)
+        return (traced[k] for traced in space.histories)
     return (facts[k] for ghost in space.ghost for facts in ghost.facts)

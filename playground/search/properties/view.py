@@ -117,7 +117,7 @@ class View:
         granted(trace, self._sees)
         space = self._space
         self.read |= space.history
-        return space.told(self._world)[space.behaviour.place(trace)]
+        return space.traced(self._world)[space.behaviour.place(trace)]
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         """Read the whole network, including the bits of messages that have not appeared yet."""

@@ -243,7 +243,7 @@ class Run:
     def _affects(self, pid: Pid, action: Action, *before: Action) -> bool:
         done = self.reaction(pid, action, *before)
         changed = done.body != self.bodies[self.runner.index[pid]]
-        return bool(changed or done.effects or done.facts or done.told)
+        return bool(changed or done.effects or done.facts or done.traced)
 
     def changes_node(self, action: Action) -> bool:
         pid = node_of(action)
@@ -332,7 +332,7 @@ class Run:
             self.bodies[i], self._changed = done.body, True
             if self.body(pid).down != (pid in self.down):
                 self.down ^= {pid}
-        if done.facts or done.told:
+        if done.facts or done.traced:
             self._observe(done)
         return done.sent
 
@@ -345,7 +345,7 @@ class Run:
             for k, facts in zip(self.runner.sets, sets, strict=True):
                 if not facts <= ghosts[k]:
                     ghosts[k], self._changed = ghosts[k] | facts, True
-        for (k, trace), events in zip(self.runner.traces, done.told, strict=False):
+        for (k, trace), events in zip(self.runner.traces, done.traced, strict=False):
             if events:
                 ghosts[k], self._changed = trace.longer(ghosts[k], events), True
         self.ghosts = tuple(ghosts)

@@ -284,7 +284,7 @@ class Symmetry:
         )
 
     def _renamed_history(self, names: Names, bits: int) -> int:
-        return self.space.with_events(0, renamed(self.space.told(bits), names))
+        return self.space.with_events(0, renamed(self.space.traced(bits), names))
 
     def _inverse(self, order: tuple[Pid, ...] | None) -> Names:
         """Return the renaming that undoes `order`."""

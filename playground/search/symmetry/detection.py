@@ -94,14 +94,14 @@ class Detected(Symmetry):
             return behaviour.body_id(j, state)
 
         own = behaviour.react(i, body, action, now)
-        expected = image(own.body), renamed(own.facts, names), renamed(own.told, names)
+        expected = image(own.body), renamed(own.facts, names), renamed(own.traced, names)
         sent = Counter(renamed_envelope(e, names) for e in own.sent)
         # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
         cut_short = behaviour.bodies[i][body].crash_point is not None
         lossy = cut_short and not (self.space.missed or self.space.counted)
         try:
             return any(
-                (r.body, r.facts, r.told) == expected
+                (r.body, r.facts, r.traced) == expected
                 and (sent <= Counter(r.sent) if lossy else sent == Counter(r.sent))
                 for r in self._reactions(j, image(body), renamed_action(action, names), now)
             )
