@@ -120,7 +120,7 @@ def node_list(pids: Iterable[Pid]) -> str:
 
 
 def fault_summaries(world: World) -> tuple[str, str]:
-    """Describe the present partition and crashes for a title bar, by name and in brief."""
+    """Describe the current partition and crashes for a title bar, by name and in brief."""
     partition = partition_of(world)
     faults = []
     if partition.split:

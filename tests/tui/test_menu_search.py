@@ -66,3 +66,45 @@ def test_a_label_from_the_vocabulary_finds_the_protocols_that_use_it(
 ) -> None:
     assert "ricart_agrawala" in found(entries, "starvation freedom")
     assert "paxos" not in found(entries, "starvation freedom")
+
+
+@pytest.mark.parametrize(
+    ("term", "name"),
+    [
+        ("equivocation", "pbft_equivocate"),
+        ("split brain", "rowaa_split_brain"),
+        ("hinted handoff", "dynamo"),
+        ("view change", "viewstamped_replication"),
+        ("linearizability", "abd_atomic"),
+        ("leader completeness", "raft"),
+        ("log matching", "raft"),
+        ("pre-vote", "raft"),
+        ("vector clocks", "logical_clocks"),
+        ("happens before", "logical_clocks"),
+        ("read repair", "dynamo"),
+        ("sloppy quorum", "dynamo"),
+        ("merkle tree", "dynamo"),
+        ("anti-entropy", "bayou"),
+        ("fencing tokens", "fencing"),
+        ("2PC", "two_phase_commit"),
+        ("atomic broadcast", "zab"),
+        ("consistent cut", "chandy_lamport"),
+        ("quorum intersection", "paxos"),
+        ("clock drift", "lease_drift"),
+        ("deadlocks", "ring_deadlock"),
+        ("CRDTs", "crdt"),
+        ("FLP", "flp_adversary"),
+    ],
+)
+def test_a_term_of_the_field_finds_its_protocol_or_lesson(
+    entries: list[MenuEntry], term: str, name: str
+) -> None:
+    assert name in found(entries, term)
+
+
+def test_a_phrase_on_a_page_comes_after_one_in_a_summary_and_before_scattered_words(
+    entries: list[MenuEntry],
+) -> None:
+    [raft] = (entry for entry in entries if entry.name == "replication/raft")
+    ordered = [lesson("x", "Leader completeness"), raft, lesson("x", "Completeness needs a leader")]
+    assert search(ordered[::-1], "leader completeness") == ordered

@@ -48,7 +48,7 @@ def unsent(app: App[Any]) -> int:
 
 
 class AutoRun(Part):
-    """A run that goes on until a key ends it.  It waits during dialogs and while the nodes are
+    """A run that continues until a key ends it.  It waits during dialogs and while the nodes are
     idle, so that requests and faults can be added to a running cluster."""
 
     def __init__(self, play: Play) -> None:

@@ -83,7 +83,7 @@ class Lecture(LectureView):
         return command if state is self.opened.session.state and state.step > self.since + 1 else ""
 
     def show_selection(self) -> None:
-        """Every change of the screen ends here, so this is where followers are told."""
+        """Also publish the position for followers, since every redraw ends here."""
         super().show_selection()
         selected = self.query_one(Queue).key if self.selecting else None
         panes = self.panes

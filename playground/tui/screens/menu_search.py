@@ -29,9 +29,10 @@ class Rank(IntEnum):
     PROTOCOL_NAME = auto()
     TITLE_WORDS = auto()
     TITLE_PREFIXES = auto()
-    WORDS = auto()
+    SUMMARY_PHRASE = auto()
+    PAGE_PHRASE = auto()
+    SCATTERED_WORDS = auto()
     SUBSTRINGS = auto()
-    PAGE = auto()
 
 
 def search(entries: Iterable[MenuEntry], query: str) -> list[MenuEntry]:
@@ -71,13 +72,14 @@ class _Query:
             return Rank.TITLE_WORDS
         if self._finds(self._prefixes, title):
             return Rank.TITLE_PREFIXES
-        if self._finds(self._words, text):
-            return Rank.WORDS
-        if literal or self._finds(self._prefixes, text) or self._finds(self._phrase, text):
-            return Rank.SUBSTRINGS
+        if self._finds(self._phrase, text):
+            return Rank.SUMMARY_PHRASE
         # A page is long enough to contain most words somewhere, so they must be adjacent there.
-        on_page = entry.kind == "protocol" and self._finds(self._phrase, _page(name))
-        return Rank.PAGE if on_page else None
+        if entry.kind == "protocol" and self._finds(self._phrase, _page(name)):
+            return Rank.PAGE_PHRASE
+        if self._finds(self._prefixes, text):
+            return Rank.SCATTERED_WORDS
+        return Rank.SUBSTRINGS if literal else None
 
     def _finds(self, patterns: list[str], text: str) -> bool:
         words = _normalized(text)

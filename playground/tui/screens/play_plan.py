@@ -145,7 +145,7 @@ def _upper(area: Region, top: int, needs: Needs, choices: LayoutChoices) -> Plan
         plan["story"], plan[choices.companion] = area.split_vertical(_narration_columns(area.width))
         return plan
     columns = max(QUEUE_COLUMNS, area.width // 2, needs.nodes * NODE_COLUMNS)
-    if columns > area.width:  # so many nodes are listed, not drawn
+    if columns > area.width:  # too many nodes to draw, so they are listed
         columns = QUEUE_COLUMNS
     if needs.picture_rows and area.width - columns >= MIN_PREVIEW_COLUMNS:
         area, plan["picture"] = area.split_vertical(columns)

@@ -72,7 +72,7 @@ class Presenter(Pacing, CommandScreen):
 
     @property
     def look(self) -> Look:
-        """What the lecturer has chosen to show, for those who follow."""
+        """The lecturer's display choices, for followers."""
         return Look(self.has_class("-blank"), self._large, running=self.running)
 
     def head(self, title: str, place: str, noted: str) -> int:

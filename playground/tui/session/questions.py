@@ -52,7 +52,7 @@ class Questions(ABC):
         return True
 
     def adopt(self, answered: bool, votes: Counter[int]) -> None:
-        """Put the present question into the state that it has on the lecturer's screen."""
+        """Copy the state of the current question from the lecturer's screen."""
         self.ask_anew(self._question()[1])
         self.votes = votes
         if answered:
