@@ -18,7 +18,7 @@ from playground.scripts.expectations import compare
 from playground.scripts.playback import Playback
 from playground.text.styled_text import plain
 from playground.text.terms import TERMS
-from playground.tui.screens.menu_entries import books
+from playground.tui.screens.menu_entries import all_entries
 
 TRY = re.compile(r"Try\s+((?:`[^`]+`,?\s*)+)")
 TRIED = {
@@ -40,7 +40,7 @@ def tables(kind: str) -> dict[str, list[dict[str, Any]]]:
 
 
 def worth_a_lecture() -> set[str]:
-    menu = [entry for entry in books() if entry.family not in ("start here", "challenges")]
+    menu = [entry for entry in all_entries() if entry.family not in ("start here", "challenges")]
     first = {entry.protocol: entry.name for entry in reversed(menu) if entry.kind == "scenario"}
     questions = (scenarios.ROOT.parent / "docs/questions.md").read_text(encoding="utf-8")
     names = [

@@ -25,7 +25,7 @@ def forgeries_of(run: Session, *corrupt: str) -> set[tuple[str, str, object]]:
 
 
 @pytest.mark.parametrize(
-    ("protocol", "liar"), [("synchronous/om", "c"), ("synchronous/om", "l3"), ("bracha", "p1")]
+    ("protocol", "sender"), [("synchronous/om", "c"), ("synchronous/om", "l3"), ("bracha", "p1")]
 )
 def test_they_contain_all_that_a_careful_author_has_listed(protocol: str, sender: str) -> None:
     run = session("byzantine/bracha_broadcast" if protocol == "bracha" else protocol)
