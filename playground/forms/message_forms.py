@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypeVar
 
+from playground.catalog.program_names import is_program
 from playground.core import Envelope
 from playground.forms.form import (
     Form,
@@ -43,6 +44,8 @@ def forge(session: Session, values: Values, like: Envelope | None = None) -> For
         start = {"kind": type(like.message).__name__, "src": like.src, "dst": like.dst}
     values = {**start, **values}
     known = dict(sorted(kinds(session, Message).items(), key=lambda item: item[1].label))
+    if like is not None and is_program(session.protocol.name):  # a type may have several shapes
+        known[type(like.message).__name__] = type(like.message)
     kind = choice("kind", "kind", list(known), values, steers=True)
     message_kind = known.get(kind.value)
     meant = like is not None and type(like.message) is message_kind

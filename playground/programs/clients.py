@@ -75,12 +75,12 @@ class GiveUp(Input):
     storm: bool = False
 
 
-@answers(Request, text="ok {result}")
+@answers(Request)
 class Ok(Decision):
     result: Any
 
 
-@answers(Request, text="failed: {error}", refusal=True)
+@answers(Request, refusal=True)
 class Failed(Decision):
     error: str
 

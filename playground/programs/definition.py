@@ -19,6 +19,7 @@ from playground.programs.clients import (
     history,
 )
 from playground.programs.history import Program
+from playground.programs.messages import from_body
 from playground.programs.node import Alarm, Misbehaved, Node, Wake
 from playground.programs.services import SERVICES, Answer
 from playground.programs.workloads import WORKLOADS
@@ -119,6 +120,9 @@ class ProgramProtocol(ModuleType):
         self.__file__ = str(program.path)
         self.program, self.requests = program, requests
         self._client = _client_role(requests.name)
+        for kind in requests.requests:
+            fields = dict.fromkeys(name.rstrip("_") for name in (*kind.names(), "msg_id"))
+            program.kinds[type(from_body({"type": kind.__type__, **fields}))] = None
         members: list[Any] = [
             *(Node, self._client, *SERVICES.values()),
             *(*requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import sys
 from hashlib import blake2b
 from importlib import import_module, metadata, util
 from pathlib import Path
@@ -31,6 +32,8 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
     files = [file.name for file in sorted(folder.glob("*.go")) if not file.stem.endswith("_test")]
     attempts = [["."] if in_module else files, *([[path.name]] if path.is_file() else [])]
     errors = []
+    if sys.stderr is sys.__stderr__ and sys.stderr and sys.stderr.isatty() and not output.exists():
+        sys.stderr.write(f"Building {path.name}; the first build can take a minute.\n")
     for sources in attempts:
         command = [go, "build", "-buildvcs=false", "-o", str(output), *sources]
         child = spawn(

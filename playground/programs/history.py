@@ -70,6 +70,7 @@ class Program:
         self.counts = Counter[str]()
         self._roots: dict[Origin, Past] = {}
         self._commands: dict[bool, list[str]] = {}
+        self._spares: dict[Origin, Process] | None = None
         _latest[path] = self
 
     def __repr__(self) -> str:
@@ -83,13 +84,31 @@ class Program:
             self._roots[origin] = Past(self, origin, None, "", Reaction())
         return self._roots[origin]
 
+    @contextmanager
+    def prefetching(self) -> Iterator[None]:
+        """Keep the next process of each node starting up on another core, for repeated runs."""
+        spares = self._spares = {}
+        try:
+            yield
+        finally:
+            self._spares = None
+            for process in spares.values():
+                process.close()
+
     def start(self, origin: Origin) -> Process:
+        self.counts["starts"] += 1
+        if self._spares is None or origin.real_time or origin.life:
+            return self._spawn(origin)
+        process = self._spares.pop(origin, None) or self._spawn(origin)
+        self._spares[origin] = self._spawn(origin)
+        return process
+
+    def _spawn(self, origin: Origin) -> Process:
         shimmed = not origin.real_time
         if shimmed not in self._commands:
             self._commands[shimmed] = runtimes.command_for(self.path, self.language, shimmed)
         seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
         environment = runtimes.environment(seed, EPOCH + origin.life * LIFETIME)
-        self.counts["starts"] += 1
         kind = VirtualProcess if shimmed else RealTimeProcess
         return kind(self._commands[shimmed], environment)
 
@@ -147,7 +166,9 @@ class Past:
                 messages.append(parse_line(line, self.origin.pid))
             except ValueError as error:
                 failure = failure or f"printed `{excerpt(line)}` to stdout, which {error}"
-        self.program.kinds.update((type(message), None) for _, message in messages)
+        self.program.kinds.update(
+            (type(message), None) for dst, message in messages if dst != SETUP_CLIENT
+        )
         return tuple(messages), failure
 
     def after(self, stimulus: Stimulus) -> Past:

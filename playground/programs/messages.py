@@ -84,9 +84,9 @@ def _field_name(key: str) -> str:
 
 
 def _label(message: JsonMessage) -> str:
-    """Show the payload first: the end of a label is dropped where space is short."""
+    """Show short names first and ids last: the end of a label is dropped where space is short."""
     fields = dict(zip(message.names(), message, strict=True))
-    names = sorted(fields, key=lambda name: name in IDS)
+    names = sorted(fields, key=lambda name: (name in IDS, len(name)))
     short = {"msg_id": "#", "in_reply_to": "re #", CLAIMED_SRC: "as "}
     return phrase(*(f"{short.get(name, name + ' ')}{describe(fields[name])}" for name in names))
 

@@ -6,6 +6,7 @@ from itertools import islice
 
 from playground.programs.errors import CannotRun, excerpt
 from playground.programs.history import SETUP_CLIENT, Origin, Past, Program
+from playground.programs.logs import log_entries
 from playground.programs.messages import JsonMessage, body_of, from_body, line_of
 from playground.programs.process import SECOND, WAKE_LIMIT, Stimulus, Wait
 from playground.programs.services import SERVICES
@@ -21,7 +22,7 @@ UNIT = SECOND // 10
 NEVER = 10**9
 """The nominal duration of Wake, which keeps the live schedule from firing it."""
 
-LOG_LINES = 2_000
+LOG_ENTRIES = 500
 
 
 class Alarm(Timer):
@@ -64,7 +65,7 @@ class Node(Role):
     answer: JsonMessage | None = None  # its last message to a client
     failure: str = ""
 
-    __hidden__ = frozenset({"life", "past", "awaited", "backlog", "active", "answer", "failure"})
+    __hidden__ = frozenset(__annotations__)  # the pane and the log say more
 
     @property
     def stopped(self) -> bool:
@@ -123,8 +124,8 @@ class Node(Role):
                 asked_others = self._run(Wait.OUTPUT)
 
     def _last_words(self) -> str:
-        lines = self._log_lines(1)
-        return f" (its log ends with `{excerpt(lines[0], 120)}`)" if lines else ""
+        entry = next(log_entries(self.past), "")
+        return f" (its log ends with `{excerpt(entry, 200)}`)" if entry else ""
 
     def _run(self, stimulus: Stimulus) -> bool:
         """Return whether the program sent a message to another node."""
@@ -181,14 +182,8 @@ class Node(Role):
             self.failure = f"{self.pid} {how}"
             self.output(Misbehaved(how))
 
-    def _log_lines(self, count: int) -> list[str]:
-        """Return the last lines of stderr, newest first."""
-        pasts = islice(self.past.backwards(), LOG_LINES) if self.past else ()
-        lines = (line for past in pasts for line in reversed(past.reaction.log.splitlines()))
-        return list(islice(filter(str.strip, lines), count))
-
     def __log__(self) -> list[str]:
-        return self._log_lines(LOG_LINES)[::-1]
+        return list(islice(log_entries(self.past), LOG_ENTRIES))
 
     def __note__(self, before: Node) -> str:
         if before.stopped:
@@ -207,12 +202,10 @@ class Node(Role):
         elif self.awaited:
             status = f"in {self.awaited}"
         deadline = "" if self.deadline is None else seconds(self.deadline)
-        newest, older = [*(excerpt(line, 300) for line in self._log_lines(2)), "", ""][:2]
-        pane = Pane(
+        return Pane(
             status,
-            log=newest,
+            log=next(log_entries(self.past), ""),
             clock=seconds(self.clock) if self.past else "",
             deadline="unknown" if self.real_time else deadline,
             answer=describe(self.answer) if self.answer else "",
         )
-        return pane.plus(earlier=older)

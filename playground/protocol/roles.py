@@ -100,7 +100,7 @@ class Role(_Record):
     stable_fields: ClassVar[frozenset[str]] = frozenset()
     volatile_fields: ClassVar[dict[str, Any]] = {}  # the plain defaults that a crash restores
     layers: ClassVar[tuple[str, ...]] = ()
-    __hidden__: ClassVar[frozenset[str]] = frozenset()  # variables that are never shown or saved
+    __hidden__: ClassVar[frozenset[str]] = frozenset()  # fields that are never shown or saved
     _first_values: ClassVar[dict[str, First]] = {}
     _assigned: ClassVar[frozenset[str]] = frozenset()  # fields that methods assign
     _given: ClassVar[tuple[str, ...]] = ()  # variables that setup() initialises

@@ -80,6 +80,6 @@ def field_rows(node: Role, before: Role | None = None) -> list[VariableRow]:
 
 def constant_rows(node: Role) -> list[VariableRow]:
     """Return a row for every constant field except the node's name."""
-    others = {"pid", *node.variables(), *node.layers}
+    others = {"pid", *node.variables(), *node.layers, *node.__hidden__}
     names = [f.name for f in fields(node) if f.name not in others]
     return [VariableRow(name, short(getattr(node, name)), False) for name in names]

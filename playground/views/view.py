@@ -72,7 +72,10 @@ class NodeView(Record):
     def fields(self) -> list[VariableRow]:
         """Every variable in full.  Formatted on demand, because logs grow without bound."""
         queued = [VariableRow("then", self.queued, False)] if self.queued else []
-        return [*(field_rows(self.node, self.before) if self.node else self.rows), *queued]
+        rows = field_rows(self.node, self.before) if self.node else self.rows
+        if self.node and self.node.__hidden__ and not rows:
+            rows = self.rows
+        return [*rows, *queued]
 
     @property
     def constants(self) -> list[VariableRow]:

@@ -39,8 +39,10 @@ def fuzz_program(
     """Raises BadInput."""
     if budget.cluster:
         raise BadInput("programs only run on this machine; leave out --cluster")
+    assert isinstance(session.protocol, ProgramFile)
     try:
-        return _Campaign(session, scope, budget, progress).run()
+        with session.protocol.module.program.prefetching():
+            return _Campaign(session, scope, budget, progress).run()
     except CannotStep as error:
         raise BadInput(str(error)) from error
 

@@ -245,7 +245,7 @@ def node_page(session: Session, pid: Pid, since: int) -> list[Item]:
     items.append(Item(line(("enter: ", "key"), command), f":{command}"))
     if log := getattr(view.node, "__log__", list[str])():
         items.append(Item(line(("log, newest first", "strong"))))
-        items += [Item(line(visible(entry[:1000]))) for entry in reversed(log)]
+        items += [Item(line(("· ", "dim"), visible(entry))) for entry in log]
     return items
 
 
