@@ -70,14 +70,14 @@ def message_class(kind: str | None, keys: tuple[str, ...]) -> type[JsonMessage]:
 
 def _class_name(kind: str | None) -> str:
     """Return a name that the notation can read, and that does not look like a message id."""
-    name = re.sub(r"[^\w-]", "_", kind or "untyped")
+    name = re.sub(r"[^\w-]", "_", kind or "untyped", flags=re.ASCII)
     return f"_{name}" if re.match(r"m\d", name) else name
 
 
 def _field_name(key: str) -> str:
     if key == _CLAIMED_KEY:
         return CLAIMED_SRC
-    name = re.sub(r"\W", "_", key)
+    name = re.sub(r"\W", "_", key, flags=re.ASCII)
     if not name[:1].isalpha():
         name = f"field_{name}"
     return f"{name}_" if name in ("label", "leaves", "names", "signed", CLAIMED_SRC) else name

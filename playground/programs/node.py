@@ -13,9 +13,6 @@ from playground.programs.services import SERVICES
 from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
 from playground.protocol.display import Pane, describe, label_as
 
-IDLE = 30 * SECOND
-"""A node that has been silent for this long has no timers until it receives something."""
-
 UNIT = SECOND // 10
 """One unit of the live schedule's nominal time."""
 
@@ -61,7 +58,6 @@ class Node(Role):
     past: Past | None = None
     awaited: str = ""  # the set-up message that it has yet to acknowledge
     backlog: tuple[str, ...] = ()  # requests of clients that wait for the end of the set-up
-    active: int = 0  # its clock when it last received or sent a message
     answer: JsonMessage | None = None  # its last message to a client
     failure: str = ""
 
@@ -132,8 +128,6 @@ class Node(Role):
         assert self.past is not None
         self.past = self.past.after(stimulus)
         messages, failure = self.past.output
-        if messages or not isinstance(stimulus, Wait):
-            self.active = self.clock
         if failure:
             self._fail(failure)
         self._set_timers()
@@ -170,7 +164,7 @@ class Node(Role):
                     self._run(line)
 
     def _set_timers(self) -> None:
-        if self.deadline is None or self.clock - self.active > IDLE:
+        if self.deadline is None:
             self.cancel_timer(Alarm())
             self.cancel_timer(Wake())
         else:

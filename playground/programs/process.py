@@ -98,6 +98,9 @@ class Process:
         for stream in self._streams:
             os.set_blocking(stream.fileno(), False)
         self._unsent, self._output, self._log = bytearray(), bytearray(), bytearray()
+        self._pipes = select.poll()
+        for fd in (self._stdout, self._stderr):
+            self._pipes.register(fd, select.POLLIN)
         self._written = 0
         self._clock = 0
         self._deadline: int | None = None
@@ -147,8 +150,16 @@ class Process:
         self._written += count
         return True
 
+    def _collect(self, milliseconds: float = 0) -> None:
+        """Read what arrives on stdout and stderr within this time.  Raises Fatal."""
+        for fd, _ in self._pipes.poll(milliseconds):
+            if fd in (self._stdout, self._stderr) and not self._read(fd):
+                if fd == self._stdout:
+                    raise self._exited()
+                self._pipes.unregister(fd)  # a program may send its log elsewhere
+
     def _read(self, fd: int) -> bool:
-        """Read from stdout or stderr; False at the end of the stream."""
+        """Return False at the end of the stream."""
         try:
             data = os.read(fd, 1 << 16)
         except BlockingIOError:
@@ -214,10 +225,9 @@ class VirtualProcess(Process):
                 self._control.close()
                 raise
         self._started = False
-        self._reports, self._anything = select.poll(), select.poll()
-        self._reports.register(self._control, select.POLLIN)
-        for fd in (self._control.fileno(), self._stdout, self._stderr):
-            self._anything.register(fd, select.POLLIN)
+        self._reports = select.poll()
+        for poll in (self._reports, self._pipes):
+            poll.register(self._control, select.POLLIN)
 
     def _deliver(self) -> None:
         if not self._started:
@@ -257,17 +267,14 @@ class VirtualProcess(Process):
         if not self._reports.poll(2):  # most reactions are short, and fit into the pipes
             watch = _Watch(self._child.pid)
             while not self._reports.poll(0):
-                for fd, _ in self._anything.poll(100):
-                    if fd != self._control.fileno() and not self._read(fd):
-                        raise self._exited()
+                self._collect(100)
                 watch.check()
         try:
             deadline, unflushed = map(int, self._control.recv(64).split())
         except (OSError, ValueError):
             raise self._exited() from None
         self._deadline, self._unflushed = None if deadline < 0 else deadline, bool(unflushed)
-        self._read(self._stdout)
-        self._read(self._stderr)
+        self._collect()
 
     def close(self) -> None:
         super().close()
@@ -322,9 +329,6 @@ class RealTimeProcess(Process):
     def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
         super().__init__(command, environment)
         self._began = monotonic()
-        self._pipes = select.poll()
-        for fd in (self._stdout, self._stderr):
-            self._pipes.register(fd, select.POLLIN)
 
     def _deliver(self) -> None:
         self._listen(self.REPLY)
@@ -338,10 +342,9 @@ class RealTimeProcess(Process):
         while (left := min(end, latest) - monotonic()) > 0:
             while self._unsent and self._write():
                 end = max(end, monotonic() + self.REPLY)
-            for fd, _ in self._pipes.poll(1 if self._unsent else left * 1000):
-                if not self._read(fd):
-                    raise self._exited()
-                if fd == self._stdout:
-                    end = monotonic() + self.QUIET
+            length = len(self._output)
+            self._collect(1 if self._unsent else left * 1000)
+            if len(self._output) > length:
+                end = monotonic() + self.QUIET
         self._clock = int((monotonic() - self._began) * SECOND)
         self._deadline = self._clock + int(self.REPLY * SECOND)

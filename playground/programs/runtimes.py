@@ -55,12 +55,13 @@ def command_for(path: Path, language: Language, shimmed: bool) -> list[str]:
         case "Go" | "WebAssembly":
             from playground.programs import go
 
-            if language == "Go" and not shimmed:
-                return [str(go.build(path, toolchain("go", "Go", path), wasi=False))]
+            compiler = toolchain("go", "Go", path) if language == "Go" else None
+            if compiler and not shimmed:
+                return [str(go.build(path, compiler, wasi=False))]
             if not shimmed:
                 raise CannotRun(f"{path.name} only runs in virtual time; leave out real_time")
             go.require_wasmtime(path)
-            module = go.build(path, toolchain("go", "Go", path)) if language == "Go" else path
+            module = go.build(path, compiler) if compiler else path
             return [sys.executable, "-P", str(SHIMS / "wasi_shim.py"), str(go.compiled(module))]
         case "native":
             if not os.access(path, os.X_OK):

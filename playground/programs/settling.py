@@ -11,7 +11,7 @@ from collections.abc import Callable
 from playground.core import Ask, Deliver, Fire, undeliverable
 from playground.core.choices import options
 from playground.programs.clients import Client, GiveUp
-from playground.programs.node import Alarm
+from playground.programs.node import Alarm, Wake
 from playground.programs.process import SECOND
 from playground.programs.run import Run
 from playground.programs.services import SeqKv
@@ -24,8 +24,8 @@ PAUSES = (0, SECOND, 4 * SECOND, 5 * SECOND)
 TIMEOUT = 5 * SECOND
 """How long a client waits for an answer, as in Maelstrom."""
 
-STORM = 200
-"""Deliveries per node, beyond a backlog, after which traffic without timeouts is a storm."""
+MAX_HOPS, MAX_IN_FLIGHT = 150, 3_000
+"""Traffic that outgrows either limit without any timeout or request is a storm."""
 
 MAX_STEPS = 20_000
 """Steps after which a very chatty cluster is left unchecked."""
@@ -96,25 +96,39 @@ class _Settling:
             self._drain()
 
     def _drain(self) -> None:
+        """Deliver everything.  A timeout may end a loop, such as forwarding to a stale leader."""
         run = self._run
-        for _ in range(STORM * len(run.world.nodes) + 10 * len(run.in_flight)):
-            if len(run.actions) > self._last_step:
-                raise _Stop
-            if run.world.choosing:
-                self._choose()
-                continue
-            ready = (e for e in run.in_flight if undeliverable(run.world, e) is None)
-            if (envelope := next(ready, None)) is None:
+        for _ in range(3):
+            if self._deliver_all():
                 return
-            run.apply(Deliver(envelope))
+            if not run.world.timers or len(run.in_flight) > MAX_IN_FLIGHT:
+                break
+            for node in run.nodes:
+                if (node.pid, Wake()) in run.world.timers:
+                    run.apply(Fire(node.pid, Wake()))
         for client in run.world.up(Client)[:1]:
             run.apply(Ask(client.pid, GiveUp(storm=True)))
         raise _Stop
 
+    def _deliver_all(self) -> bool:
+        """Return whether the traffic ended."""
+        run = self._run
+        for _ in range(MAX_HOPS):
+            self._choose()
+            ready = [e for e in run.in_flight if undeliverable(run.world, e) is None]
+            if not ready or len(ready) > MAX_IN_FLIGHT:
+                return not ready
+            if len(run.actions) > self._last_step:
+                raise _Stop
+            for envelope in ready:
+                run.apply(Deliver(envelope))
+                self._choose()
+        return False
+
     def _choose(self) -> None:
-        world = self._run.world
-        service = min(world.choosing)
-        answers = sorted((tuple(timer), timer) for pid, timer in options(world) if pid == service)
-        stale = self._stale and isinstance(world.nodes[service], SeqKv)
-        self._stale = False
-        self._run.apply(Fire(service, answers[-1 if stale else 0][1]))
+        while (world := self._run.world).choosing:
+            service = min(world.choosing)
+            answers = sorted((tuple(each), each) for pid, each in options(world) if pid == service)
+            stale = self._stale and isinstance(world.nodes[service], SeqKv)
+            self._stale = False
+            self._run.apply(Fire(service, answers[-1 if stale else 0][1]))

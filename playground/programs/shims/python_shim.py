@@ -15,8 +15,8 @@ CONTROL = int(os.environ.pop("PLAYGROUND_FD"))
 SEED = int(os.environ.pop("PLAYGROUND_SEED"))
 EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
 
-POLLS_AFTER_INPUT, POLLS_AFTER_TIME, POLL_SLEEP = 20, 4, 0.01
-"""A busy loop that has polled this often counts as asleep for POLL_SLEEP seconds."""
+POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
+"""A busy loop that has polled this often is put to sleep."""
 
 real_select, real_read = select.select, os.read
 
@@ -25,7 +25,7 @@ class Scheduler:
     """Only the thread that holds the turn runs.  It passes the turn on when it has to wait."""
 
     def __init__(self):
-        self.now = self.last_reading = self.input_length = 0
+        self.now = self.last_reading = self.last_activity = self.input_length = 0
         self.polls_left = POLLS_AFTER_INPUT
         self.waiting = []  # (is_ready, deadline, gate), oldest first
 
@@ -68,8 +68,15 @@ class Scheduler:
         if not reply:
             os._exit(0)
         self.now, length = map(int, reply.split())
-        self.polls_left = POLLS_AFTER_INPUT if length > self.input_length else POLLS_AFTER_TIME
-        self.input_length = length
+        self.polls_left = POLLS_AFTER_TIME
+        if length > self.input_length:
+            self.input_length, self.last_activity = length, self.now
+            self.polls_left = POLLS_AFTER_INPUT
+
+    def poll_timeout(self):
+        """Count a poll.  A busy loop sleeps for 10 ms, or for a quarter of its idle time."""
+        self.polls_left -= 1
+        return max(self.now - self.last_activity, 40_000) / 4e6 if self.polls_left < 0 else 0
 
 
 scheduler = Scheduler()
@@ -80,6 +87,7 @@ class Stdout(io.FileIO):
 
     def write(self, data):
         self.written += len(data)
+        scheduler.last_activity = scheduler.now
         return super().write(data)
 
 
@@ -122,8 +130,7 @@ def virtual_select(readers, writers, errors, timeout=None, busy=True):
     if writers:  # the playground is about to empty a full pipe
         real_select(readers, writers, errors, 1)
     if timeout == 0 and busy and not any(real_select(readers, writers, errors, 0)):
-        scheduler.polls_left -= 1
-        timeout = POLL_SLEEP if scheduler.polls_left < 0 else 0
+        timeout = scheduler.poll_timeout()
     if timeout != 0:
         scheduler.wait(lambda: any(real_select(readers, writers, errors, 0)), timeout)
     return real_select(readers, writers, errors, 0)

@@ -1,0 +1,156 @@
+"""Programs in a session: notation, time, undo, and saving."""
+
+from __future__ import annotations
+
+import pickle
+from pathlib import Path
+
+import pytest
+
+from playground.forms import message_forms
+from playground.protocol.display import pane_of
+from playground.scripts.save import as_scenario, write
+from playground.session.session import Session
+from playground.text.errors import BadInput
+from playground.views.preview import preview
+from tests.cli.conftest import Cli
+from tests.programs.conftest import EXAMPLES, counts, echo_program, opened, violations
+
+BROADCAST = "ask c1 broadcast message=7", "deliver broadcast c1>n1"
+
+
+def pane(session: Session, pid: str) -> dict[str, str]:
+    return pane_of(session.world.nodes[pid]).rows
+
+
+def in_flight(session: Session) -> list[str]:
+    return [str(flight.envelope) for flight in session.state.in_flight()]
+
+
+def test_messages_can_be_selected_edited_and_forged_by_type_and_field() -> None:
+    session = opened("broadcast.py", "broadcast", *BROADCAST, "edit m3 message=8")
+    session.say("deliver gossip * message=8")
+    session.say("forge gossip n3>n2 message=9")
+    session.say("deliver gossip n3>n2")
+    assert pane(session, "n2")["log"] == "has [8, 9]"
+    with pytest.raises(BadInput, match="no gosip n1>n3 is in flight; there are m2 broadcast_ok"):
+        session.say("deliver gosip n1>n3")
+    form = message_forms.forge(session, {}, session.state.flight("m4").envelope)
+    assert form.spell(form.values()) == "forge gossip n1>n3 message=7 msg_id=2"
+
+
+def test_the_pane_follows_undo_which_starts_no_process() -> None:
+    session = opened("broadcast.py", "broadcast", *BROADCAST, "fire n1 Alarm", nodes=2)
+    after, before = counts(session), pane(session, "n1")
+    assert before == {
+        "log": "retries 7 to n2",
+        "clock": "1.003 s",
+        "deadline": "2.003 s",
+        "answer": "broadcast_ok re #1",
+    }
+    session.say("undo")
+    assert (pane(session, "n1")["log"], pane(session, "n1")["deadline"]) == ("has [7]", "1.003 s")
+    session.say("undo")
+    assert "sends gossip" in " ".join(preview(session, session.state.flight("m1")).effects)
+    session.say("redo 2")
+    assert "deliver it and undo" in preview(session, session.state.flight("m3")).effects[-1]
+    session.verdicts()
+    assert (pane(session, "n1"), counts(session)) == (before, after)
+
+
+def test_a_branch_replays_the_history_in_one_new_process() -> None:
+    session = opened("broadcast.py", "broadcast", *BROADCAST, "undo 2", nodes=1)
+    for line in ("ask c1 broadcast message=8", "deliver *"):
+        session.say(line)
+    assert pane(session, "n1")["log"] == "has [8]"
+    assert counts(session) == {"starts": 2, "replayed": 2, "inputs": 4}
+    assert pickle.loads(pickle.dumps(session.world)) == session.world
+
+
+def test_a_restart_loses_all_state_and_leaves_the_model() -> None:
+    lines = *BROADCAST, "deliver *", "crash n1", "recover n1", "finish"
+    session = opened("broadcast.py", "broadcast", *lines, nodes=1)
+    assert list(violations(session)) == ["converged"]
+    assert session.outside()
+
+
+def test_finish_lets_retries_repair_a_loss() -> None:
+    lines = *BROADCAST, "cut {n1} | {n2}", "fire n1 Wake", "finish"
+    session = opened("broadcast.py", "broadcast", *lines, nodes=2)
+    assert (violations(session), pane(session, "n2")["answer"][:21]) == (
+        {},
+        "read_ok messages (7) ",
+    )
+
+
+def test_the_user_chooses_a_stale_answer() -> None:
+    lines = "ask c1 add delta=2", "run fifo 6", "ask c2 read", "run fifo 2"
+    session = opened("counter_stale_read.py", "g-counter", *lines, nodes=2)
+    for stale, value in ((1, 0), (0, 2)):
+        for line in (f"choose seq-kv Answer stale={stale}", "run fifo 2"):
+            session.say(line)
+        assert session.state.requests[-1].reply.result == value
+        session.say("undo 3")
+
+
+def test_requests_wait_for_an_init_that_uses_a_service() -> None:
+    Path("maelstrom.py").write_text((EXAMPLES / "maelstrom.py").read_text())
+    program = Path("node.py").resolve()
+    program.write_text(
+        "from maelstrom import Node\n"
+        "node = Node()\n"
+        "@node.on\n"
+        "def init(body):\n"
+        "    node._init(body)\n"
+        "    node.call('lin-tso', {'type': 'ts'})\n"
+        "node.on(lambda body: {'echo': body['echo']}, 'echo')\n"
+        "node.run()\n"
+    )
+    session = opened(program, "echo", "ask c1 echo echo=1", "deliver echo c1>n1", nodes=1)
+    assert in_flight(session) == ["ts(1) n1>lin-tso"]
+    session.say("run fifo 2")
+    assert in_flight(session) == ["echo_ok(1, 1) n1>c1"]
+
+
+def test_a_forwarded_request_keeps_its_claimed_sender() -> None:
+    program = echo_program("""
+        if me == "n1":
+            print(json.dumps({**request, "dest": "n2"}), flush=True)
+            continue
+    """)
+    session = opened(program, "echo", "ask c1 echo echo=1", "deliver *", nodes=2)
+    session.say("deliver echo n1>n2 claimed_src=c1")
+    assert in_flight(session) == ["echo_ok(1, 1) n2>c1"]
+
+
+def test_a_session_with_a_forgery_is_saved_without_hidden_state(cli: Cli) -> None:
+    lines = "forge hello n1>n1 data={a: (1, true, -)}", "deliver *", "ask c1 echo echo=1", "finish"
+    session = opened(echo_program(), "echo", *lines, nodes=1)
+    write(as_scenario(session, "Saved"), Path("saved.toml"))
+    saved = Path("saved.toml").read_text()
+    assert 'protocol = "node:echo:node.py"' in saved and "history_" not in saved
+    assert cli("play", "saved.toml", "--allow-programs").status == 0
+
+
+def test_files_beside_a_program_are_not_imported_as_known_bugs() -> None:
+    Path("node_wrong.py").write_text("raise SystemExit")
+    assert opened(echo_program(), nodes=1).protocol.whole().bugs == {}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "why"),
+    [
+        ("node.py", "needs --workload; choose from echo"),
+        ("node.py -w ecko", "did you mean echo"),
+        ("gone.py -w echo", "gone.py does not exist"),
+        (". -w echo", "a folder without Go files"),
+        ("node.py -w echo --nodes 0", "from 1 to 25"),
+        ("node.py -w echo --set services=kv", "unknown service 'kv'"),
+        ("notes.txt -w echo", "notes.txt is not executable"),
+    ],
+)
+def test_a_bad_command_line_is_explained(cli: Cli, arguments: str, why: str) -> None:
+    echo_program()
+    Path("notes.txt").write_text("hello")
+    ran = cli("node", *arguments.split())
+    assert ran.status == 2 and why in ran.err
