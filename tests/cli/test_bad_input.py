@@ -19,6 +19,8 @@ do = ["ask p1 Propose value=A", "deliver Prepare p1>*"]
 expect = { "p1.n" = "(1, p1)" }
 """
 
+GOAL = '@eventually(sees=[questions, answers], label="Termination")'
+
 
 def refused(ran: Ran) -> str:
     """Check that a command was refused, and return its error message."""
@@ -259,11 +261,11 @@ def test_a_protocol_that_can_not_be_imported_is_reported_with_its_line(
         ("return Model", "Model", "model() returned None, not a Model"),
         ("def model(nodes: Nodes)", "def model()", "model() raised TypeError"),
         ('"lossy", ', '"lossi", ', "links must be a tuple of lossy, duplicating, reordering, fifo"),
-        ("Model(", 'Model("asynk", ', "timing is one of async, rounds, timed, not 'asynk'"),
+        ("Model(", 'Model("asynk", ', "timing must be one of async, rounds, timed, not 'asynk'"),
         ('Wonder(f"hello {node.pid}")', "Wonder", "not a list of nodes with inputs"),
         ("for node in nodes if", "for node, _, _ in [nodes] if", "workload() raised ValueError"),
-        ("@eventually(sees=[questions, answers])", "@eventually", "@eventually needs parentheses"),
-        ("@eventually(sees=[questions, answers])", "@eventually()", "is not in its `sees`"),
+        (GOAL, "@eventually", "@eventually needs parentheses"),
+        (GOAL, "@eventually()", "is not in its `sees`"),
     ],
 )
 def test_a_mistake_in_a_protocol_is_not_taken_for_a_bug_of_the_playground(

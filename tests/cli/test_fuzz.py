@@ -12,7 +12,11 @@ STALL = ("fuzz", "ring_lcr", "--set", "bug=passive", "--steps", "500")
 
 def test_finding_nothing_is_no_proof(cli):
     ran = cli("fuzz", "abd_regular", "--steps", "300")
-    assert ran.status == 0 and "do not prove" in ran.out and "Not checked: atomic." in ran.out
+    assert (
+        ran.status == 0
+        and "do not prove" in ran.out
+        and "Not checked: Linearizability (atomic)." in ran.out
+    )
 
 
 def test_a_scenario_is_fuzzed_from_the_given_step(cli):

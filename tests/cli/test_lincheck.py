@@ -122,7 +122,7 @@ def test_what_is_not_known_in_time_gives_3(cli: Cli, tmp_path: Path) -> None:
     file.write_text("".join(entries), encoding="utf-8")
     ran = cli("lincheck", file, "--time", "0.2")
     assert ran.status == 3
-    assert ran.out.splitlines()[1].startswith("Not known: there was no answer within 0.2 seconds")
+    assert ran.out.splitlines()[1].startswith("Unknown: there was no answer within 0.2 seconds")
     assert cli("lincheck", file, "--time", "0.2", "--json").json["verdict"] == "unknown"
 
 

@@ -120,5 +120,5 @@ def test_a_bug_that_the_scenario_does_not_speak_of_fails_it(
     file = tmp_path / "wrong.toml"
     file.write_text(WRONG.format(more=more))
     ran = cli("play", file, *until)
-    assert ran.status == status and "Violated: chosen_stays, BUG" in ran.out
+    assert ran.status == status and "persists (chosen_stays), BUG" in ran.out
     assert cli("play", file, *until, "--json").json["verdict"] == ("fail" if status else "pass")

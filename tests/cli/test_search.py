@@ -173,7 +173,7 @@ def test_a_scenario_is_searched_from_its_set_up_with_what_it_asks(cli: Cli) -> N
         (["consensus/paxos", "--states", "0"], "--states"),
         (["consensus/paxos", "--depth", "-1"], "--depth"),
         (["consensus/paxos", "--timers", "few"], "--timers should be a number or any"),
-        (["consensus/paxos", "--corrupt", "9"], "there are only 5 nodes, and not 9 traitors"),
+        (["consensus/paxos", "--corrupt", "9"], "can't corrupt 9 nodes; there are only 5"),
         (["consensus/paxos", "--corrupt", "p1,p9"], "unknown node 'p9'"),
         (["consensus/paxos", "--horizon", "soon"], "--horizon should be a duration"),
         (["leases/lease_service", "--grain", "0"], "--grain should be a positive duration"),
@@ -331,7 +331,7 @@ def test_what_a_protocol_prints_does_not_get_into_the_json(cli: Cli, tmp_path: P
 def test_a_handler_that_raises_is_named(cli: Cli, tmp_path: Path) -> None:
     ran = cli("search", written(tmp_path, number="1 // 0"))
     assert ran.status == 2 and "chance.py: Node.go raised ZeroDivisionError" in ran.err
-    assert ran.err.splitlines()[1:] == ["The run that leads to it:", "   1. ask a Go"]
+    assert ran.err.splitlines()[1:] == ["The run that leads to the exception:", "   1. ask a Go"]
 
 
 def test_what_the_protocol_offers_is_forged(cli: Cli, tmp_path: Path) -> None:
@@ -376,7 +376,7 @@ def test_a_terminal_sees_how_far_it_is() -> None:
     screen = pexpect.spawn(
         sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=40
     )
-    screen.expect("states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ to be tried")
+    screen.expect("states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.expect("--time 4 stopped it")
     screen.expect(pexpect.EOF)
     screen.close()
@@ -422,7 +422,8 @@ def test_the_search_reports_an_unguaranteed_property_and_continues(cli: Cli) -> 
     ran = cli(*search)
     assert ran.status == 0 and "Complete: no violation within these bounds." in ran.out
     assert (
-        "accuracy is not guaranteed here, and is violated after 3 steps: p1 suspects p2" in ran.out
+        "(accuracy) is not guaranteed here, and is violated after 3 steps: p1 suspects p2"
+        in ran.out
     )
     found = cli(*search, "--json").json
     assert [each["property"] for each in found["not_promised"]] == ["accuracy"]

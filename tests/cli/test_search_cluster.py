@@ -93,7 +93,7 @@ def test_the_run_to_a_failing_handler_is_reported(
     assert ran.status == 2 and ran.out == ""
     first, head, *run = ran.err.splitlines()
     assert "counts.py: Node.hit raised ValueError: two is too many, on Hit(1) at b" in first
-    assert head == "The run that leads to it:" and run[-1].startswith("   4. deliver ")
+    assert head == "The run that leads to the exception:" and run[-1].startswith("   4. deliver ")
 
 
 def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> None:
@@ -109,7 +109,7 @@ def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> No
             ("--cluster", "nowhere"),
             "'nowhere' is not the address of a cluster; one looks like tcp://",
         ),
-        (("--cluster", "127.0.0.1:1"), "no Dask scheduler answers at 127.0.0.1:1; start one by"),
+        (("--cluster", "127.0.0.1:1"), "no Dask scheduler answers at 127.0.0.1:1; start one with"),
         (("--cluster", "127.0.0.1:1", "--fast"), "leave out either fast or the cluster"),
         (("--cluster", "127.0.0.1:1", "--symmetry", "Acceptor"), "leave out the symmetry"),
         (("--cluster", "127.0.0.1:1", "--property", "chosen"), "leave out the cluster"),
@@ -132,7 +132,7 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
     screen = pexpect.spawn(
         sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=50
     )
-    screen.expect("[0-9]{2},[0-9]{3} states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ to be tried")
+    screen.expect("[0-9]{2},[0-9]{3} states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.sendintr()
     screen.expect("it was interrupted, with [0-9,]+ states unexplored")
     screen.expect(pexpect.EOF)

@@ -48,7 +48,7 @@ def test_with_authenticators_a_traitor_can_split_the_others_but_not_give_orders(
     assert ran.json["violation"]["trace"][0] == "corrupt c silent"
     assert not ran.json["violation"]["bug"]
     told = cli("search", *lies, "--property", "IC1").out
-    assert "Not a bug: this model does not promise it." in told
+    assert "Not a bug: this model does not guarantee the property." in told
 
 
 def test_a_forged_message_breaks_paxos_outside_its_model(cli: Cli) -> None:
@@ -142,7 +142,7 @@ def test_the_run_to_a_failing_handler_is_reported_and_saved(
     assert ran.status == 2 and ran.out == ""
     first, head, *run, saved = ran.err.splitlines()
     assert "counts.py: Node.hit raised ValueError: two is too many, on Hit(1) at b" in first
-    assert head == "The run that leads to it:" and run[-1].startswith("   4. deliver ")
+    assert head == "The run that leads to the exception:" and run[-1].startswith("   4. deliver ")
     assert str(kept) in " ".join([*run, saved])
     played = cli("play", kept, "--json")
     assert played.status == 0

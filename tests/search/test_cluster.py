@@ -181,7 +181,7 @@ def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> Non
     ("address", "how", "sentence"),
     [
         ("nowhere", {}, "'nowhere' is not the address of a cluster; one looks like tcp://"),
-        ("127.0.0.1:1", {}, "no Dask scheduler answers at 127.0.0.1:1; start one by"),
+        ("127.0.0.1:1", {}, "no Dask scheduler answers at 127.0.0.1:1; start one with"),
         ("127.0.0.1:1", {"symmetry": "Acceptor"}, "leave out the symmetry"),
         ("127.0.0.1:1", {"fast": True}, "leave out either fast or the cluster"),
     ],

@@ -261,7 +261,7 @@ def test_bookmarks_name_moments_of_any_branch() -> None:
 def test_only_so_many_states_are_at_hand() -> None:
     line = history(recent=4, spacing=1024)
     wander(line, [("ask", 0), *[("deliver", 0)] * 15])
-    assert sorted(line._at_hand) == list(range(line.step - 3, line.step + 1))
+    assert sorted(line._cache) == list(range(line.step - 3, line.step + 1))
 
 
 @pytest.mark.parametrize(("copies", "gap"), [(0, 10), (20, 46)])

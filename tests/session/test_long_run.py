@@ -14,7 +14,7 @@ from playground.text import commands as c
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.views.diagram import StepLog
-from playground.views.overview import Survey
+from playground.views.overview import Overview
 
 
 def running(session: Session, command: c.RunCommand) -> LongTask[None]:
@@ -104,10 +104,10 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     path.write_text(FAILING, encoding="utf-8")
     session = Session(load(str(path)))
     session.say("ask a Start")
-    chronicle, survey = StepLog(session), Survey(session)
+    log, overview = StepLog(session), Overview(session)
 
     def told() -> tuple[str, object, object, object]:
-        return chronicle[2].event.action, chronicle.clock(2), survey.span(1, 2), survey.landmarks()
+        return log[2].event.action, log.clock(2), overview.span(1, 2), overview.landmarks()
 
     run = run_in_parts(session, c.RunCommand("fifo", 9_000))
     assert next(run) == 16
@@ -119,8 +119,8 @@ def test_records_of_rolled_back_steps_are_forgotten(tmp_path: Path) -> None:
     assert told() == (
         "crash",
         StepLog(session).clock(2),
-        Survey(session).span(1, 2),
-        Survey(session).landmarks(),
+        Overview(session).span(1, 2),
+        Overview(session).landmarks(),
     )
 
 

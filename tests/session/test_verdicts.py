@@ -157,7 +157,7 @@ def test_verdicts_that_take_long_pause_often_and_come_to_the_same() -> None:
 def test_a_cycle_is_found_even_if_the_states_are_not_cached() -> None:
     session = duel()
     session.say("step")
-    session.history._at_hand = {session.state.step: session.state}
+    session.history._cache = {session.state.step: session.state}
     assert session.verdicts()["chosen"] == "livelock"
 
 
