@@ -316,7 +316,7 @@ class PropertyBar(Bar):
             name += f" ({first.name})"
         head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
         others = len(self.violated) - 1
-        more = f"and {others} more: o " if others else ""
+        more = f"{others} more: press {key_of('properties')} " if others else ""
         explanation = view.explain_violation(first)
         verdict = f"{explanation[0].upper()}{explanation[1:]}"
         begun = plain(wrap(line(head), columns)[0])

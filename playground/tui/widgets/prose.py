@@ -68,7 +68,7 @@ def _hanging(paragraph: Line) -> int:
 
 
 class NarrationPane(Prose):
-    """The narration, with room around it instead of a frame.  A click on a term explains it."""
+    """The narration, with margins instead of a frame. A click on a term explains it."""
 
     RULED: ClassVar[bool] = False
     PROSE: ClassVar[bool] = True
