@@ -55,7 +55,7 @@ async def test_an_invalid_choice_shows_its_error_beside_it() -> None:
 async def test_the_name_of_a_file_is_visible() -> None:
     async with playing("synchronous/om1_n4_commander", (80, 24)) as d:
         await d.press("w")
-        assert "the_treacherous_commander.toml " in d.text().split(":save")[0]
+        assert "an_equivocating_commander.toml " in d.text().split(":save")[0]
 
 
 @on_screen

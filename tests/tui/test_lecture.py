@@ -128,7 +128,7 @@ async def test_everything_is_visible_at_80x24() -> None:
         await d.press("L", "space", "space", "space")
         text = d.text()
         assert "Which value can still be chosen?" in text and "3  either" in text
-        assert "promised" in text and "space-time" in text and "✓ Agreement" in text
+        assert "promised" in text and "space-time" in text and "✓ agreement" in text.lower()
         await d.press("tab")
         assert "a3 acceptor" in d.text() and "space-time" in d.text() and "3  either" in d.text()
 
@@ -140,7 +140,7 @@ async def test_on_the_smallest_screen_the_narration_takes_the_room_of_the_diagra
         await d.pilot.resize_terminal(60, 16)
         await d.pilot.pause()
         rows = d.text().splitlines()
-        assert "3  either" in d.text() and "✓ Agreement" in rows[15]
+        assert "3  either" in d.text() and "✓ agreement" in rows[15].lower()
         await d.press("question_mark")
         assert "→ enter forward" in d.text()
         await d.press("escape")

@@ -108,7 +108,7 @@ async def test_commands_in_a_course_fire_no_keys():
     async with starting(contents(courses.find("cap")), SIZE) as d:
         await d.press("L", "space")
         type_at_once(d, ":drop m1\n")
-        await d.until(lambda: "no run to act on" in d.notices(), 20)
+        await d.until(lambda: "no run for commands" in d.notices(), 20)
         await d.press("escape")
         assert d.where == "Page"
         type_at_once(d, " :crash S1\n")

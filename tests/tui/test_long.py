@@ -170,7 +170,7 @@ async def test_a_condition_that_never_holds_is_searched_for_in_slices() -> None:
         await d.command("crash p3")
         async with heard():
             await d.command("until c.log == (END,)")
-            await d.until(lambda: "never c.log == (END,) within 5,000 steps" in d.notices())
+            await d.until(lambda: "c.log == (END,) does not hold within 5,000 steps" in d.notices())
         assert (d.where, d.step, d.log()) == ("Play", 2, ["ask c Begin", "crash p3"])
 
 

@@ -114,7 +114,7 @@ async def test_a_drifting_clock_shows_its_rate() -> None:
         assert "clock 0 " in d.text() and "×" not in d.text()
         await d.press("space", "space")
         assert "clock 5.5 ×0.5" in d.text()
-        assert "last: advance 11 · it is 11 now" in d.text()
+        assert "last: advance 11 · the time is now 11" in d.text()
 
 
 @on_screen

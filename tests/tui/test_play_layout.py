@@ -44,7 +44,9 @@ async def test_on_80x24_the_narration_comes_first_and_verdicts_are_always_visibl
             await d.press(key)
             text = d.text()
             assert sight in text
-            assert "✓ Agreement" in text and "last: deliver m15" in text and "? help" in text
+            assert (
+                "✓ agreement" in text.lower() and "last: deliver m15" in text and "? help" in text
+            )
         await d.pilot.click("#tabs", offset=(3, 0))
         await d.pilot.pause()
         assert "╭▶p1 proposer" in d.text()
@@ -116,7 +118,7 @@ async def test_sixteen_nodes_fit(home: Path) -> None:
         await d.press("1")
         assert "a14" not in d.text() and nodes.scrollbar_size_vertical == 1  # there is more below
         await d.press("L")
-        assert "ask p1 Propose" in d.text() and "✓ Agreement" in d.text()  # below the nodes
+        assert "ask p1 Propose" in d.text() and "✓ agreement" in d.text().lower()  # below the nodes
 
 
 @on_screen

@@ -132,6 +132,6 @@ def test_only_sources_that_readers_can_find_are_shown() -> None:
 
 
 @on_screen
-async def test_a_violated_property_with_a_negative_name_is_quoted() -> None:
+async def test_a_violated_property_is_shown_by_label_and_name() -> None:
     async with playing("ring_deadlock", until=3) as d:
-        assert '"NO DEADLOCK" is violated' in d.text()
+        assert "DEADLOCK FREEDOM (no_deadlock) is violated" in d.text()

@@ -42,7 +42,7 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         assert d.where == "FormScreen" and "look for" in d.text()
         await d.press("enter")
         await answered(d)
-        assert "only_chosen is violated after 6 steps: a1 decided A" in d.text()
+        assert "only_chosen is violated after 6 steps" in d.text() and "): a1 decided" in d.text()
         assert "BUG: the property's assumptions hold" in d.text() and "A shortest run" in d.text()
         await d.press("enter")
         assert d.step == 0 and "breaks-only_chosen · 0 of 6" in d.text()

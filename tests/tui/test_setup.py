@@ -28,7 +28,7 @@ def test_the_form_preserves_the_set_up_of_every_protocol_and_scenario():
     ("name", "setup", "why"),
     [
         ("pbft", {"f": 1000}, "more than 50 nodes"),
-        ("raft", {"n": 0}, "at least one server"),
+        ("raft", {"n": 0}, "n must be at least 1"),
         ("raft", {"n": "9" * 30}, "too large"),
         ("raft", {"bug": "forget_vot"}, "did you mean forget_vote"),
         ("px_duel", {"acceptors": 5}, "use --set with consensus/paxos"),

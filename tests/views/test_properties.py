@@ -45,6 +45,11 @@ def test_a_violation_gives_the_label_and_the_name() -> None:
     assert "LEADER COMPLETENESS (has_all) is violated since step 3" in bar(80, violated)
 
 
+def test_a_negative_title_is_quoted_in_a_violation() -> None:
+    violated = PropertyRow("no_gaps", (), False, "violated", "", step=3, why="slot 1 is empty")
+    assert '"NO GAPS" is violated' in bar(80, violated)
+
+
 def test_the_verdict_page_and_the_search_form_give_the_label_and_the_name() -> None:
     session = played("consensus/paxos")
     page = [plain(item.text) for item in verdict_page(session, session.verdicts())]

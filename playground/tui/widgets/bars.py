@@ -335,11 +335,11 @@ class PropertyBar(Bar):
         """Lay out the goals, in full if they fit, and as many safety properties as fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
-        free = columns - (len(f"✓ {len(safe)} properties hold") if safe else 0)
-        for labels, words in ((True, True), (False, True), (False, False)):
-            right = self._right(goals, labels, words)
-            if (used := _width(right)) <= free:
-                break
+        labels = self._label_width(safe, goals) <= columns
+        right = self._right(goals, labels, words=True)
+        if safe and _width(right) + len(f"✓ {len(safe)} properties hold") > columns:
+            right = self._right(goals, labels, words=False)
+        used = _width(right)
         left: list[Line] = []
         for index, row in enumerate(safe):
             rest = len(safe) - index - 1
@@ -352,6 +352,17 @@ class PropertyBar(Bar):
             used += size
             left.append((("✓ ", "good"), (_title(row, labels), "")))
         return [*left, *right]
+
+    def _label_width(self, safe: Sequence[PropertyRow], goals: Sequence[PropertyRow]) -> int:
+        """Return the width needed to show the goals and the first safety property by label.
+
+        It assumes long verdicts, so that the bar does not switch to names in the middle of a run.
+        """
+        parts = [f"✓ {_title(row, label=True)}" for row in safe[:1]]
+        parts += [f"✓ {len(safe) - 1} more hold"] * (len(safe) > 1)
+        parts += [f"↻ {_title(row, label=True)}: livelock" for row in goals]
+        parts += [self._valence.ljust(len("bivalent A|B"))] * bool(self._valence)
+        return sum(width(part) + 2 for part in parts)
 
     def _right(self, goals: Iterable[PropertyRow], labels: bool, words: bool) -> list[Line]:
         """Return the goals, with or without their verdict `words`, and the valence."""
