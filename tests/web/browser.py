@@ -34,21 +34,24 @@ def chromium() -> Iterator[Any]:
         browser.close()
 
 
-class _Plain(SimpleHTTPRequestHandler):
+class _Quiet(SimpleHTTPRequestHandler):
+    def log_message(self, *_: Any) -> None:
+        pass
+
+
+class _Plain(_Quiet):
     """The least that a static host does: no compression, and few types."""
 
     def guess_type(self, path: Any) -> str:
         known = Path(path).suffix in (".html", ".js", ".css", ".svg")
         return super().guess_type(path) if known else "application/octet-stream"
 
-    def log_message(self, *_: Any) -> None:
-        pass
-
 
 @contextmanager
-def hosting(folder: Path) -> Iterator[str]:
-    """Serve a folder on this machine, and yield its address."""
-    with ThreadingHTTPServer(("127.0.0.1", 0), partial(_Plain, directory=folder)) as server:
+def hosting(folder: Path, typed: bool = False) -> Iterator[str]:
+    """Serve a folder on this machine, and yield its address.  A `typed` host knows all types."""
+    handler = partial(_Quiet if typed else _Plain, directory=str(folder))
+    with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}/"
         server.shutdown()
@@ -64,7 +67,7 @@ class Tab:
         self.page.on("pageerror", lambda error: self.errors.append(str(error)))
 
     def text(self) -> str:
-        return self.page.evaluate(SCREEN)
+        return str(self.page.evaluate(SCREEN))
 
     def sees(self, words: str, present: bool = True) -> None:
         """Wait until the screen shows these words, or until it no longer does."""
@@ -108,4 +111,4 @@ class Tab:
         self.button("Copy link")
         link = self.page.locator("dialog textarea").input_value()
         self.button("Close")
-        return link
+        return str(link)

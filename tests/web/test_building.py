@@ -66,7 +66,9 @@ def test_only_a_file_with_its_checksum_is_cached(home: Path, monkeypatch: pytest
     pin = runtime.Pin("thing@1", "thing.tgz", hashlib.sha256(b"right").hexdigest())
 
     def download(program: str) -> None:
-        runtime._download([sys.executable, "-S", "-c", program], [pin])
+        runtime._download(
+            [sys.executable, "-S", "-c", f"import os, sys; os.chdir(sys.argv[1]); {program}"], [pin]
+        )
 
     with pytest.raises(BadInput, match=r"could not fetch thing@1: npm error E404"):
         download("raise SystemExit('npm error E404')")

@@ -45,6 +45,7 @@ PROXY = "https://Courses.example/ds/playground"
         ("http://[2001:db8::7]:8000", "[2001:db8::7]:8000", "::", "", True),
         ("http://podium:8000", "podium:8000", "0.0.0.0", "", True),
         ("http://podium.local:8000", "podium.local:8000", "192.0.2.7", "", True),
+        ("http://podium.campus.example", "podium.campus.example", "0.0.0.0", "", True),
         ("http://hall.example", "Hall.example:80", "HALL.example", "", True),
         ("https://courses.example", "localhost:8000", "localhost", PROXY, True),
         ("http://courses.example", "localhost:8000", "localhost", PROXY, False),
@@ -61,7 +62,14 @@ def test_only_its_own_page_opens_a_session(
     origin: str, asked: str, host: str, public: str, admitted: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(socket, "gethostname", lambda: "Podium")
+    monkeypatch.setattr(socket, "getfqdn", lambda: "podium.campus.example")
     assert Address.of(host, 8000, public).admits(origin, asked) is admitted
+
+
+def test_a_proxy_vouches_for_the_name_that_it_forwards() -> None:
+    admits = Address.of("localhost", 8000).admits
+    assert admits("https://courses.example", "localhost:8000", "courses.example, inner")
+    assert not admits("https://elsewhere.example", "localhost:8000", "courses.example")
 
 
 def test_the_printed_address_can_be_opened(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -43,27 +43,39 @@ class Address:
         """The path that a proxy may leave in front of ours, without its last slash."""
         return urlsplit(self.public).path.rstrip("/")
 
-    @cached_property
-    def names(self) -> frozenset[str]:
-        """The host names that mean this server."""
-        names = {"localhost", self.host}
-        if self.host != "localhost":
-            machine = socket.gethostname()
-            short = machine.partition(".")[0]
-            names |= {machine, short, f"{short}.local"}
-        return frozenset(name.lower() for name in names)
-
-    def admits(self, origin: str, asked: str) -> bool:
-        """Check the headers Origin and Host of a request for a session.
+    def admits(self, origin: str, asked: str, forwarded: str = "") -> bool:
+        """Check the headers Origin, Host and X-Forwarded-Host of a request for a session.
 
         Other sites must not open sessions through their visitors' browsers, not even by pointing a
-        name of their own at this machine (DNS rebinding).  So a name must be known to be ours.
+        name of their own at this machine (DNS rebinding).  So a name must be known to be ours, or
+        come from a proxy: a page can't add headers to the request for a WebSocket.
         """
         page = _origin(origin)
-        if page is None or page == _origin(self.public):
-            return page is not None
+        if page is None:
+            return False
         scheme, name, _ = page
-        return page == _origin(f"{scheme}://{asked}") and (name in self.names or _is_numeric(name))
+        proxy = forwarded.partition(",")[0].strip()
+        if page in (_origin(self.public), _origin(f"{scheme}://{proxy}")):
+            return True
+        return page == _origin(f"{scheme}://{asked}") and self._is_ours(name)
+
+    def _is_ours(self, name: str) -> bool:
+        machine = socket.gethostname().lower()
+        short = machine.partition(".")[0]
+        if _is_numeric(name) or name in (
+            "localhost",
+            self.host.lower(),
+            machine,
+            short,
+            f"{short}.local",
+        ):
+            return True
+        return name.startswith(f"{short}.") and name == self._full_name
+
+    @cached_property
+    def _full_name(self) -> str:
+        """Only asked for when needed, as the resolver may take seconds."""
+        return socket.getfqdn().lower()
 
 
 def _origin(url: str) -> tuple[str, str, int] | None:

@@ -93,7 +93,8 @@ class Server:
 
     async def _socket(self, request: web.Request) -> web.WebSocketResponse:
         origin = request.headers.get("Origin", "")
-        if not self._address.admits(origin, request.host):
+        forwarded = request.headers.get("X-Forwarded-Host", "")
+        if not self._address.admits(origin, request.host, forwarded):
             advice = "if that is this server, pass its address as --public-url"
             self._report_once(f"refused a page from {origin[:100] or 'nowhere'}; {advice}")
             raise web.HTTPForbidden(text=f"This page may not connect; {advice}.")

@@ -40,8 +40,6 @@ class Viewer:
                 case ["resize", {"width": int(width), "height": int(height)}]:
                     self.width, self.height = width, height
                     yield "resize", {"width": width, "height": height}
-                case ["focus" | "blur" as kind, *_]:
-                    yield kind, None
 
     async def end(self, sentence: str, code: int) -> None:
         """Close the socket, and have the page say why."""

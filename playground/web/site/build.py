@@ -40,7 +40,7 @@ def build(folder: Path, shared: Shared, say: Callable[[str], None]) -> int:
     runtime.fetch(say)
     node = runtime.tool("node")
     say("Checking and compiling the app ...")
-    pyodide = _npm_package(runtime.PYODIDE)
+    pyodide = npm_package(runtime.PYODIDE)
     files = dict(_python_files(shared))
     bytecode, picture = _rehearse(node, pyodide, files, say)
     files[STANDARD_LIBRARY] = pyodide["python_stdlib.zip"]
@@ -56,11 +56,14 @@ def _check(folder: Path) -> None:
     index = folder / "index.html"
     if folder.suffix.lower() in (".toml", ".py") or (folder.exists() and not folder.is_dir()):
         raise BadInput(f"{folder} is not a folder; name the site's folder first, then your files")
+    existing = next(path for path in (folder, *folder.absolute().parents) if path.exists())
+    if not (existing.is_dir() and os.access(existing, os.W_OK)):
+        raise BadInput(f"{folder} can't be written; choose another folder")
     if index.exists() and MARK not in text_or_nothing(index):
         raise BadInput(f"{index} is not the page of a playground; choose another folder")
 
 
-def _npm_package(pin: runtime.Pin) -> dict[str, bytes]:
+def npm_package(pin: runtime.Pin) -> dict[str, bytes]:
     with tarfile.open(runtime.cache() / pin.file) as archive:
         files = ((member.name, archive.extractfile(member)) for member in archive)
         return {name.removeprefix("package/"): file.read() for name, file in files if file}
@@ -68,7 +71,7 @@ def _npm_package(pin: runtime.Pin) -> dict[str, bytes]:
 
 def _scripts(pyodide: Mapping[str, bytes]) -> Iterator[tuple[str, bytes]]:
     """Yield the page's files.  Modules end in .js, as some hosts don't know the type of .mjs."""
-    xterm, fit = _npm_package(runtime.XTERM), _npm_package(runtime.FIT)
+    xterm, fit = npm_package(runtime.XTERM), npm_package(runtime.FIT)
     yield from ((name, (STATIC / name).read_bytes()) for name in SCRIPTS)
     yield "xterm.css", xterm["css/xterm.css"]
     yield "xterm-LICENSE.txt", xterm["LICENSE"]
@@ -103,8 +106,8 @@ def _rehearse(
     """Run the app under Pyodide in Node.js, and return its bytecode and its picture."""
     with TemporaryDirectory() as temporary:
         engine, stage, out = (Path(temporary, name) for name in ("pyodide", "stage", "out"))
-        _write_all(engine, pyodide)
-        _write_all(stage, files)
+        write_all(engine, pyodide)
+        write_all(stage, files)
         out.mkdir()
         command = [node, *map(str, (Path(__file__).with_name("rehearse.mjs"), engine, stage, out))]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
@@ -127,7 +130,7 @@ def _rehearse(
 def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     """Replace an earlier site.  It keeps working until the new page is in place."""
     name = f"assets-{hashlib.sha256(b''.join(assets.values())).hexdigest()[:12]}"
-    _write_all(folder / name, assets)
+    write_all(folder / name, assets)
     sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
     page = Template((STATIC / "site.html").read_text(encoding="utf-8"))
     settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
@@ -137,7 +140,7 @@ def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
             shutil.rmtree(old)
 
 
-def _write_all(folder: Path, files: Mapping[str, bytes]) -> None:
+def write_all(folder: Path, files: Mapping[str, bytes]) -> None:
     for name, content in files.items():
         path = folder / name.lstrip("/")
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -98,26 +98,27 @@ def tool(name: str) -> str:
 
 
 def _npm() -> list[str]:
-    return [tool("npm"), "pack", "--ignore-scripts", "--loglevel=error", "--pack-destination=."]
+    return [tool("npm"), "pack", "--ignore-scripts", "--loglevel=error", "--pack-destination"]
 
 
 def _pip() -> list[str]:
     if importlib.util.find_spec("pip"):
-        pip = [sys.executable, "-m", "pip"]
+        pip = [sys.executable, "-P", "-m", "pip"]
     elif path := shutil.which("pip3") or shutil.which("pip"):  # uv makes environments without pip
         pip = [path]
     else:
         raise BadInput("building a site needs pip, which is not installed; try python -m ensurepip")
     target = ["--only-binary=:all:", f"--platform={PLATFORM}", f"--python-version={PYTHON}"]
-    return [*pip, "download", "--quiet", "--disable-pip-version-check", "--no-deps", *target]
+    return [*pip, "download", "--quiet", "--disable-pip-version-check", "--no-deps", *target, "-d"]
 
 
 def _download(command: Sequence[str], pins: Sequence[Pin]) -> None:
+    """Run a command that takes a folder and requirements.  It runs in the user's own working
+    directory, whose .npmrc applies."""
     cache().mkdir(parents=True, exist_ok=True)
     with TemporaryDirectory(dir=cache()) as folder:
         done = subprocess.run(
-            [*command, *(pin.requirement for pin in pins)],
-            cwd=folder,
+            [*command, folder, *(pin.requirement for pin in pins)],
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,

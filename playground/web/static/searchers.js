@@ -34,7 +34,7 @@ export class Searchers {
       this.#idle = this.#idle.filter((other) => other !== searcher);
       if (this.#busy.delete(searcher.number)) this.reply({ number: searcher.number, lost: reason });
     };
-    searcher.worker.onerror = () => lost("its worker could not run");
+    searcher.worker.onerror = () => lost("its worker could not start; reload the page");
     searcher.worker.onmessage = ({ data }) => {
       const [kind, value] = JSON.parse(data);
       const { number } = searcher;

@@ -32,7 +32,7 @@ function setUpFollower() {
   const fontSize = Math.max(8, Math.round(Math.min(innerWidth / columns / 0.6, innerHeight / rows / 1.2)));
   terminal.dataset.fontSize = fontSize;
   Object.assign(terminal.style, {
-    inset: "0",
+    top: "0",
     width: `${(columns + 4) * fontSize * 0.65}px`,
     height: `${(rows + 1) * fontSize * 1.4}px`,
     transformOrigin: "0 0",

@@ -130,7 +130,7 @@ export function uncover() {
 /** Says why the app has ended. Only the first reason is shown. */
 export function showEnd(sentence, details) {
   if ($("ways-on")) return;
-  const toMenu = () => (history.replaceState(null, "", pageAddress("?")), location.reload());
+  const toMenu = () => (history.replaceState({ link: "" }, "", pageAddress("")), location.reload());
   const ways = element("div", { id: "ways-on" }, element("button", { onclick: () => location.reload() }, "Try again"));
   if (history.state?.link || location.search) ways.append(element("button", { onclick: toMenu }, "Open the menu"));
   if (details) ways.prepend(element("pre", {}, details));

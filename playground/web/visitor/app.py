@@ -100,10 +100,10 @@ class VisitorApp(Playground):
     async def on_from_page(self, event: FromPage) -> None:
         if event.kind == "upload":
             self._upload(event.value["name"], b64decode(event.value["base64"]))
-        elif event.value == "link":
-            self.action_link()
         elif self.screen.is_modal:
             self.notify("close this dialog first, with esc", markup=False)
+        elif event.value == "link":
+            self.action_link()
         elif event.value == "menu":
             await self._to_menu()
         elif self.opened is None:

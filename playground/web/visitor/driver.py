@@ -86,8 +86,6 @@ class PageDriver(Driver):
                 self._type(value)
             elif kind == "resize":
                 self._resize(value["width"], value["height"])
-            elif kind in ("focus", "blur"):
-                self.process_message(events.AppFocus() if kind == "focus" else events.AppBlur())
             else:
                 self.process_message(FromPage(kind, value))
 

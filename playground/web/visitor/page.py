@@ -1,6 +1,6 @@
 """The connection to the page that shows the app.
 
-Both sides send `[kind, value]`.  The page sends stdin, resize, focus, blur, action and upload; the
+Both sides send `[kind, value]`.  The page sends stdin, resize, action and upload; the
 app sends output, place, copy, link, download and ended.
 """
 
