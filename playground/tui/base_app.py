@@ -18,6 +18,7 @@ from typing import Any
 from platformdirs import user_log_path
 from textual.app import App, SystemCommand
 from textual.screen import Screen
+from textual.widget import AwaitMount
 
 from playground.config import Config
 from playground.text.styled_text import visible
@@ -65,6 +66,15 @@ class BaseApp(TypedAhead, Notices):
         self._print_warning, warnings.showwarning = warnings.showwarning, self._show_warning
         gc.set_threshold(YOUNG)
         self.set_timer(SETTLING, partial(self._settle, load()))
+
+    def _get_screen(self, screen: Screen[Any] | str) -> tuple[Screen[Any], AwaitMount]:
+        """Load a screen's style sheet before it is mounted.
+
+        Textual loads it afterwards.  From Python 3.12 on its tasks start eagerly, so the widgets
+        that are mounted by then would stay unstyled.
+        """
+        self._load_screen_css(self.get_screen(screen))
+        return super()._get_screen(screen)
 
     def on_unmount(self) -> None:
         warnings.showwarning = self._print_warning

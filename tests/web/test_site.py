@@ -59,6 +59,7 @@ def test_a_student_meddles_searches_reloads_and_shares_the_run(site: Site, new_t
     tab.open(site.address, "Week one")
     tab.page.keyboard.type("px_duel\n")
     tab.sees("narration · 1 of 11")
+    tab.sees("╮╭ p2 proposer")  # the style sheet of a second screen applies
     tab.press("x")
     tab.sees("last: drop m7")
     tab.press("d")
