@@ -22,6 +22,8 @@ Quorum   With R + W > N, any R owners that are read include one of the W that we
          register is then regular if there is one writer and only owners store writes: sloppy=false,
          which refuses service in a minority. A sloppy quorum gives no such guarantee: R nodes may
          reply, none of which has received the write.
+Changes  Each client has one fixed coordinator, and waits while that node is down or unreachable. In
+         the paper, a load balancer or the client picks another.
 Cost     A read or a write takes 2N messages and 4 delays, and two more messages if the coordinator
          is not an owner. A write takes 1 disk write at each owner and one at the client.
 Source   DeCandia et al., "Dynamo: Amazon's highly available key-value store" (2007);
