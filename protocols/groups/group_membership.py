@@ -247,7 +247,7 @@ class Member(Role):
         elif self.target:
             change = f"{tally(self.packs, len({*self.target, self.pid}))} acks"
         return Pane(
-            phrase(role, self.members and f"view {self.vid}"),
+            phrase(role, f"view {self.vid}" if self.members else "needs Join"),
             leads=role == "leader",
             view=as_list(self.members),
             suspects=as_list(self.suspected),
