@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import socket
 import sys
 import time
 from dataclasses import replace
@@ -181,16 +182,19 @@ def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> Non
     ("address", "how", "sentence"),
     [
         ("nowhere", {}, "'nowhere' is not the address of a cluster; one looks like tcp://"),
-        ("127.0.0.1:1", {}, "no Dask scheduler answers at 127.0.0.1:1; start one with"),
-        ("127.0.0.1:1", {"symmetry": "Acceptor"}, "leave out the symmetry"),
-        ("127.0.0.1:1", {"fast": True}, "leave out either fast or the cluster"),
+        ("{closed}", {}, "no Dask scheduler answers at {closed}; start one with"),
+        ("{closed}", {"symmetry": "Acceptor"}, "leave out the symmetry"),
+        ("{closed}", {"fast": True}, "leave out either fast or the cluster"),
     ],
 )
 def test_an_invalid_address_gives_a_one_sentence_error(
     address: str, how: dict[str, Any], sentence: str
 ) -> None:
-    with pytest.raises(SearchError, match=sentence):
-        search(paxos(), [agreement], ANY, cluster=address, **how)
+    with socket.socket() as reserved:  # bound but not listening, so it refuses connections
+        reserved.bind(("127.0.0.1", 0))
+        closed = f"127.0.0.1:{reserved.getsockname()[1]}"
+        with pytest.raises(SearchError, match=sentence.format(closed=closed)):
+            search(paxos(), [agreement], ANY, cluster=address.format(closed=closed), **how)
 
 
 def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
