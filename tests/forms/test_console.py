@@ -73,7 +73,7 @@ def test_a_strategy_shows_its_description_and_its_messages() -> None:
     assert [field.value for field in form.fields[:3]] == ["ATTACK", "ATTACK", "RETREAT"]
     assert form.spell(form.values()) == "corrupt c two_faced"
     first, *_ = notes(session, form, form.values())
-    assert plain(first).startswith("c  It orders the last lieutenant to retreat")
+    assert plain(first).startswith("c  The commander equivocates: it orders the last")
 
 
 def test_a_rejected_forgery_names_the_failing_condition() -> None:

@@ -52,7 +52,7 @@ def test_a_checker_gives_up_on_a_run_that_is_too_long(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     run = played("detectors/scripted", "leader * p1", "leader * p2", "crash p3")
-    monkeypatch.setattr(oracle, "PATIENCE", 3)
+    monkeypatch.setattr(oracle, "MAX_STEPS", 3)
     assert DetectorChecker(run.history).classes() is None
 
 
