@@ -52,7 +52,7 @@ def package(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 
 
 def test_a_protocol_has_a_title_and_a_short_name() -> None:
-    assert protocol_index.titles()["rings/shout"].startswith("Shout: a server")
+    assert protocol_index.titles()["rings/shout"].startswith("Shout: request and reply")
     assert load("shout").name == load("rings/shout").name == "rings/shout"
 
 

@@ -62,7 +62,7 @@ def test_byzantine_strategies_are_listed_where_they_exist() -> None:
         ("two_faced", "Commander"),
         ("turncoat", "Lieutenant"),
     ]
-    assert "- **turncoat**, a Lieutenant: It says the opposite" in markdown(found)
+    assert "- **turncoat**, a Lieutenant: The lieutenant relays the opposite" in markdown(found)
     assert "## Traitors" not in markdown(PAXOS)
 
 
@@ -118,7 +118,7 @@ def test_every_page_is_complete(name: str, costs: str, monkeypatch: pytest.Monke
             Model(crashes=2, recovery=False),
             "At most 2 nodes are down at a time; crashed nodes never",
         ),
-        (Model(byzantine=1, auth="sig"), "At most 1 node lies. Messages are signed."),
+        (Model(byzantine=1, auth="sig"), "At most 1 node is Byzantine. Messages are signed."),
     ],
 )
 def test_a_model_is_reported_in_sentences(model: Model, sentence: str) -> None:

@@ -56,9 +56,9 @@ def test_a_run_stops_when_the_condition_is_true_for_the_first_time(wanted: str, 
         ("a1.promised == A", "A is not"),
         ("Promiss in flight", "did you mean Promise?"),
         ("agreemnt violated", "did you mean agreement?"),
-        ("a1 down", "never a1 down"),
+        ("a1 down", "a1 down never holds"),
         ("a1 up", "this is already true: a1 up"),
-        ("agreement violated", "never agreement violated"),
+        ("agreement violated", "agreement violated never holds"),
     ],
 )
 def test_what_makes_no_sense_or_never_comes_is_refused_and_nothing_is_done(

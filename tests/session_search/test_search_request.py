@@ -74,8 +74,8 @@ def test_the_form_spells_only_what_differs_from_the_usual() -> None:
     ("kind", "spelled"),
     [
         ("a dead end", "search chosen"),
-        ("a way to a goal", "reach chosen"),
-        ("a way to a condition", "way p1 down"),
+        ("a path to a goal", "reach chosen"),
+        ("a path to a condition", "way p1 down"),
         ("a showpiece", "show duel"),
     ],
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from fractions import Fraction
 
 import pytest
@@ -47,7 +48,7 @@ def test_a_measure_may_return_nothing_or_several_numbers_but_no_text() -> None:
 
 def test_a_measure_sees_only_what_it_names() -> None:
     world = begin(PAXOS.setup(), observed=[outputs(Decided)])
-    with pytest.raises(MeasureFailed, match="does not name"):
+    with pytest.raises(MeasureFailed, match="not in its `sees`"):
         measured(measure()(lambda system: len(system.seen(outputs(Decided)))), world)
 
 
@@ -74,14 +75,14 @@ def test_what_varies_is_listed_or_all_that_there_is() -> None:
     ):
         with pytest.raises(BadInput, match=said):
             variations(plan, vary)
-    with pytest.raises(BadInput, match="acceptors is set"):
+    with pytest.raises(BadInput, match="acceptors is given to both"):
         variations(Plan(PAXOS, {"acceptors": 3}), "acceptors=3,5")
 
 
 def test_setups_stand_beside_each_other(cli: Cli) -> None:  # noqa: F811
     vary = ("simulate", "paxos", "--vary", "acceptors=3,5", "--histogram", "messages")
     told = cli(*vary).out
-    assert "decided               reached      reached" in told
+    assert re.search(r"\(decided\) +reached +reached", told)
     assert "rounds               1            1" in told
     found = cli(*vary, "--json").json["setups"]
     assert found["acceptors=5"]["cost"]["total"] == 25

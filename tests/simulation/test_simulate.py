@@ -28,7 +28,7 @@ def test_run_i_of_several_uses_the_seed_plus_i() -> None:
 
 def test_each_run_is_reported_as_it_ends() -> None:
     heard: list[int] = []
-    simulate(Plan(PAXOS), runs=3, heard=lambda outcome: heard.append(outcome.seed))
+    simulate(Plan(PAXOS), runs=3, on_outcome=lambda outcome: heard.append(outcome.seed))
     assert heard == [0, 1, 2]
 
 
