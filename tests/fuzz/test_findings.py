@@ -64,7 +64,7 @@ def test_a_missing_retransmission_is_a_proven_dead_end(tmp_path):
 
 
 def test_a_run_that_never_repeats_itself_only_lacks_progress(tmp_path):
-    retry = '"""The question may be lost, or the answer."""'
+    retry = '"""Retransmit, because the request or its reply may have been lost."""'
     protocol = echo(tmp_path, retry, 'self.question += "?"; return self.set_timer(Again())')
     found = fuzz(protocol, 4_000, properties=["answered"]).violation
     assert found.kind == "no_progress" and "no progress in" in found.why
@@ -77,7 +77,7 @@ def test_an_exception_comes_with_a_short_run(tmp_path):
 
 
 def test_a_handler_may_refuse_an_invented_input(tmp_path):
-    guard = '"""One question at a time."""'
+    guard = '"""Send the request and start the timer. A client accepts only one request."""'
     protocol = echo(tmp_path, guard, "if text.isupper(): raise ValueError(text)")
     assert fuzz(protocol, 500).violation is None
 
