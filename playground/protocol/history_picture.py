@@ -11,23 +11,23 @@ from playground.histories.history import UNKNOWN, History, Operation, format_val
 from playground.histories.linear import LinearizabilityResult
 from playground.protocol.pictures import Bar, Cell, Mark, Timeline
 
-Checker = Callable[[History], LinearizabilityResult]
+Judge = Callable[[History], LinearizabilityResult]
 
 RECENT = 4
 """The number of operations listed in the note about a possible linearization."""
 
 
-def over_time(history: History, check: Checker, excused: Container[int] = ()) -> Timeline:
+def over_time(history: History, judge: Judge, excused: Container[int] = ()) -> Timeline:
     """Return a timeline of each client's operations. It marks the first operation that cannot be
     linearized, and the operation that it should have observed.
     """
-    verdict = check([op for op in history if op.invoked not in excused])
+    verdict = judge([op for op in history if op.invoked not in excused])
     if not verdict.prefix:
         return Timeline(_lanes(history, {}), _order(verdict.order))
     *others, culprit = verdict.prefix
     marks: dict[int, Mark] = {culprit.invoked: "bad"}
     note = f"no linearization explains {_with_process(culprit)}"
-    if missed := _missed(culprit, others, check):
+    if missed := _missed(culprit, others, judge):
         marks[missed.invoked] = "warn"
         note = f"{_with_process(culprit)} is stale after {_with_process(missed)}"
     return Timeline(_lanes(history, marks), Cell(note, "bad"))
@@ -43,7 +43,7 @@ def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar
     return [*lanes.items()]
 
 
-def _missed(culprit: Operation, others: list[Operation], check: Checker) -> Operation | None:
+def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
     """Return the last operation that the culprit would have to overlap to be linearizable."""
     earlier = [op for op in others if op.before(culprit)]
     earlier.sort(key=lambda op: -(op.responded or 0))
@@ -51,7 +51,7 @@ def _missed(culprit: Operation, others: list[Operation], check: Checker) -> Oper
 
     def excuses(op: Operation) -> bool:
         moved = replace(_spaced(culprit), process=None, invoked=2 * (op.responded or 0) - 1)
-        return bool(check(sorted([*spaced, moved], key=lambda each: each.invoked)))
+        return bool(judge(sorted([*spaced, moved], key=lambda each: each.invoked)))
 
     at = bisect_left(earlier, True, key=excuses)
     return earlier[at] if at < len(earlier) else None
