@@ -37,7 +37,7 @@ def test_a_label_is_shown_unless_it_repeats_the_name(name: str, label: str, titl
 
 def test_the_verdict_bar_shows_labels_if_they_fit_and_names_otherwise() -> None:
     assert bar(80, COMPLETE, GOAL) == "✓ Leader Completeness … Obstruction-free Termination: open"
-    assert bar(50, COMPLETE, GOAL) == "✓ has_all … done: open"
+    assert bar(50, COMPLETE, GOAL) == "✓ has_all … done open"
 
 
 def test_a_violation_gives_the_label_and_the_name() -> None:

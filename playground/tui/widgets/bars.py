@@ -370,7 +370,7 @@ class PropertyBar(Bar):
         right: list[Line] = []
         for row in goals:
             tag, title = tags.get(row.word, ""), _title(row, labels)
-            named = [(f"{title}: ", ""), (row.word, tag)] if words else [(title, "")]
+            named = [(f"{title}{':' * labels} ", ""), (row.word, tag)] if words else [(title, "")]
             right.append(((f"{row.sign} ", tag), *named))
         if self._valence:
             right.append(((visible(self._valence), "strong"),))
