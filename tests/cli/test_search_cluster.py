@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import socket
 import sys
 from pathlib import Path
 
@@ -109,16 +110,19 @@ def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> No
             ("--cluster", "nowhere"),
             "'nowhere' is not the address of a cluster; one looks like tcp://",
         ),
-        (("--cluster", "127.0.0.1:1"), "no Dask scheduler answers at 127.0.0.1:1; start one with"),
-        (("--cluster", "127.0.0.1:1", "--fast"), "leave out either fast or the cluster"),
-        (("--cluster", "127.0.0.1:1", "--symmetry", "Acceptor"), "leave out the symmetry"),
-        (("--cluster", "127.0.0.1:1", "--property", "chosen"), "leave out the cluster"),
+        (("--cluster", "{closed}"), "no Dask scheduler answers at {closed}; start one with"),
+        (("--cluster", "{closed}", "--fast"), "leave out either fast or the cluster"),
+        (("--cluster", "{closed}", "--symmetry", "Acceptor"), "leave out the symmetry"),
+        (("--cluster", "{closed}", "--property", "chosen"), "leave out the cluster"),
     ],
 )
 def test_bad_input_is_one_clear_sentence(cli: Cli, options: tuple[str, ...], sentence: str) -> None:
-    ran = cli("search", "consensus/paxos", *options)
+    with socket.socket() as reserved:  # bound but not listening, so it refuses connections
+        reserved.bind(("127.0.0.1", 0))
+        closed = f"127.0.0.1:{reserved.getsockname()[1]}"
+        ran = cli("search", "consensus/paxos", *(word.format(closed=closed) for word in options))
     assert ran.status == 2 and ran.out == ""
-    assert sentence in ran.err and len(ran.err.splitlines()) == 1
+    assert sentence.format(closed=closed) in ran.err and len(ran.err.splitlines()) == 1
 
 
 def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
