@@ -12,7 +12,7 @@ from playground.programs.errors import CannotRun
 from playground.programs.messages import IDS
 from playground.programs.node import Node
 from playground.programs.run import Run, Violated
-from playground.programs.settling import settle
+from playground.programs.settling import MAX_STEPS, settle
 from playground.programs.strategy import Strategy
 from playground.protocol import Property
 from playground.search.traces.minimise import reductions
@@ -20,7 +20,7 @@ from playground.values import Record
 
 Actions = tuple[Action, ...]
 
-SETTLING_SHARE = 0.3
+SETTLING_SHARE = 0.15
 """The share of all steps that may go into settling, where only availability depends on it."""
 
 
@@ -67,16 +67,17 @@ class Fuzzer:
         self.runs += 1
         pasts = [node.past for node in self._start.all(Node) if node.past]
         known = [dict(past.children) for past in pasts]
-        run = self._run = Run(self._start, self._properties)
+        run = self._run = Run(self._start, self._properties, self.poll)
         length = None
         try:
             # The first runs are short, because a short failure shrinks fast.
             phases = random.randint(1 + (self.runs > 4), min(1 + self.runs // 2, 4))
-            Strategy(run, self._workload, random, self._asks, self.poll).play(phases)
-            if self._should_settle():
+            Strategy(run, self._workload, random, self._asks).play(phases)
+            eventual = any(each.name == "converged" for each in self._properties)
+            if eventual or self._settling_steps <= SETTLING_SHARE * self.steps:
                 length = len(run.actions)
                 self.settled += 1
-                settle(run, self._workload)
+                settle(run, self._workload, MAX_STEPS if eventual else MAX_STEPS // 20)
                 self._settling_steps += len(run.actions) - length
         except Violated as violated:
             actions = tuple(run.actions[:length])
@@ -88,10 +89,6 @@ class Fuzzer:
         for past, children in zip(pasts, known, strict=True):
             past.children = children  # frees the run's memory
         return None
-
-    def _should_settle(self) -> bool:
-        eventual = any(each.name == "converged" for each in self._properties)
-        return eventual or self._settling_steps <= SETTLING_SHARE * self.steps
 
     def _count(self, run: Run) -> None:
         for op in run.operations:
@@ -118,10 +115,9 @@ class Fuzzer:
             yield best
 
     def _replay(self, actions: Sequence[Action], failure: Failure) -> Failure | None:
-        run, length = Run(self._start, [failure.property]), None
+        run, length = Run(self._start, [failure.property], self.poll), None
         try:
             for action in actions:
-                self.poll()
                 _apply_if_possible(run, action)
             if failure.finish and run.world.down <= self._start.down:
                 length = len(run.actions)

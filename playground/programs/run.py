@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from playground.core import Action, Deliver, Drop, Envelope, World, perform
 from playground.programs.clients import Client, history, operations
@@ -17,9 +17,15 @@ class Violated(Exception):
 
 
 class Run:
-    """`in_flight` holds the network in the order of sending."""
+    """`in_flight` is in the order of sending.  `poll` is called before each step, and may raise."""
 
-    def __init__(self, world: World, properties: Sequence[Property] = ()) -> None:
+    def __init__(
+        self,
+        world: World,
+        properties: Sequence[Property] = (),
+        poll: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._poll = poll
         self.world = world
         self.actions: list[Action] = []
         self.in_flight: list[Envelope] = list(world.network)
@@ -27,6 +33,7 @@ class Run:
 
     def apply(self, action: Action) -> None:
         """Raises Violated, and CannotStep."""
+        self._poll()
         before = self.world
         step = perform(before, action)
         self.world = step.world

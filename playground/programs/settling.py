@@ -24,7 +24,7 @@ PAUSES = (0, SECOND, 4 * SECOND, 5 * SECOND)
 TIMEOUT = 5 * SECOND
 """How long a client waits for an answer, as in Maelstrom."""
 
-MAX_HOPS, MAX_IN_FLIGHT = 150, 3_000
+MAX_HOPS, MAX_PER_LINK = 150, 50
 """Traffic that outgrows either limit without any timeout or request is a storm."""
 
 MAX_STEPS = 20_000
@@ -35,18 +35,19 @@ class _Stop(Exception):
     pass
 
 
-def settle(run: Run, workload: Workload) -> None:
+def settle(run: Run, workload: Workload, max_steps: int = MAX_STEPS) -> None:
     """Continue a run without partitions to its end.  Raises Violated, and CannotStep."""
     try:
-        _Settling(run, workload).settle()
+        _Settling(run, workload, max_steps).settle()
     except _Stop:
         return
 
 
 class _Settling:
-    def __init__(self, run: Run, workload: Workload) -> None:
+    def __init__(self, run: Run, workload: Workload, max_steps: int) -> None:
         self._run, self._workload = run, workload
-        self._last_step = len(run.actions) + MAX_STEPS
+        self._last_step = len(run.actions) + max_steps
+        self._max_in_flight = 3 * len(run.in_flight) + MAX_PER_LINK * (len(run.nodes) + 1) ** 2
         self._stale = False  # seq-kv gives its next answer from as long ago as it may
 
     def settle(self) -> None:
@@ -101,7 +102,7 @@ class _Settling:
         for _ in range(3):
             if self._deliver_all():
                 return
-            if not run.world.timers or len(run.in_flight) > MAX_IN_FLIGHT:
+            if not run.world.timers or len(run.in_flight) > self._max_in_flight:
                 break
             for node in run.nodes:
                 if (node.pid, Wake()) in run.world.timers:
@@ -116,13 +117,15 @@ class _Settling:
         for _ in range(MAX_HOPS):
             self._choose()
             ready = [e for e in run.in_flight if undeliverable(run.world, e) is None]
-            if not ready or len(ready) > MAX_IN_FLIGHT:
-                return not ready
+            if not ready:
+                return True
             if len(run.actions) > self._last_step:
                 raise _Stop
             for envelope in ready:
                 run.apply(Deliver(envelope))
                 self._choose()
+                if len(run.in_flight) > self._max_in_flight:
+                    return False
         return False
 
     def _choose(self) -> None:

@@ -6,7 +6,7 @@ the links between nodes.  A partition appears as the loss of single messages, wh
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from random import Random
 
 from playground.core import (
@@ -40,19 +40,18 @@ class Strategy:
         workload: Workload,
         random: Random,
         asks: Sequence[Ask] | None,
-        poll: Callable[[], None],
     ) -> None:
-        """`asks` replace the workload's random requests.  `poll` is called at every step."""
-        self._run, self._workload, self._random, self._poll = run, workload, random, poll
+        """`asks` replace the workload's random requests."""
+        self._run, self._workload, self._random = run, workload, random
         self._asks = None if asks is None else list(asks)
         self._model = run.world.rules.model
         self._nodes = [node.pid for node in run.world.all(Node)]
         self._clients = {client.node: client.pid for client in run.world.all(Client)}
         lossy, duplicating = (link in self._model.links for link in ("lossy", "duplicating"))
-        self._partitions = random.choice([0, 0.9, 0.9]) * lossy
-        self._loss = random.choice([0, 0, 0.1, 0.3]) * lossy
+        self._partitions = random.choice([0, 0.9, 0.9, 0.9]) * lossy
+        self._loss = random.choice([0, 0, 0, 0.1, 0.3]) * lossy
         self._duplication = random.choice([0.1, 0.3]) * duplicating
-        self._delay = random.choice([0, 0.2, 0.4])
+        self._delay = random.choice([0, 0.3, 0.3, 0.5])
         self._concurrency = random.choice([0, 0, 0.5, 0.9])
         self._isolated: set[Pid] = set()
         self._delayed: set[Envelope] = set()
@@ -62,21 +61,27 @@ class Strategy:
         """Raises Violated, and CannotStep."""
         focus = ""
         for _ in range(phases):
+            previous = focus
             focus = self._random.choice([n for n in self._nodes if n != focus] or self._nodes)
-            self._phase(focus)
+            self._phase(focus, previous)
         while self._asks:
             self._request(focus)
             self._burst()
 
-    def _phase(self, focus: Pid) -> None:
+    def _phase(self, focus: Pid, previous: Pid) -> None:
         random, others = self._random, [pid for pid in self._nodes if pid != focus]
         self._isolated = set()
         if others and random.random() < self._partitions:
-            minority = random.sample(others, max(len(others) // 2, 1))
-            self._isolated = {focus} if random.random() < 0.2 else set(minority)
+            random.shuffle(others)
+            if random.random() < 0.6:  # a former leader
+                others.sort(key=lambda pid: pid != previous)
+            minority = others[: max(len(others) // 2, 1)]
+            self._isolated = {focus} if random.random() < 0.15 else set(minority)
         if self._model.crashes and random.random() < 0.4:
             self._restart(random.choice(self._nodes))
-        for _ in range(random.randint(0, 3)):
+        if self._asks is None and self._run.world.timers and random.random() < 0.8:
+            self._establish(focus)
+        for _ in range(random.randint(0, 2)):
             self._wake(focus)
             self._burst()
         for _ in range(random.randint(1, 3)):
@@ -91,6 +96,25 @@ class Strategy:
                     self._burst()
         self._delayed = {e for e in self._run.in_flight if self._is_still_delayed(e)}
         self._burst()
+
+    def _establish(self, node: Pid) -> None:
+        """Time a node out until it answers a probe, without delays.  That makes it the leader, if
+        there are leaders, and shows what it has lost."""
+        run, delay, self._delay = self._run, self._delay, 0
+        for _ in range(3):
+            self._wake(node)
+            self._burst()
+            if self._clients[node] in run.world.down:
+                break
+            self._choose()
+            run.apply(Ask(self._clients[node], self._workload.probe))
+            self._burst()
+            if self._is_waiting(node):
+                self._wake(node)
+                self._burst()
+            if self._workload.is_answered(run.operations[-1]):
+                break
+        self._delay = delay
 
     def _is_still_delayed(self, envelope: Envelope) -> bool:
         return envelope in self._delayed and self._random.random() < 0.2
@@ -113,7 +137,6 @@ class Strategy:
             run.apply(ask)
 
     def _wake(self, node: Pid) -> None:
-        self._poll()
         if (node, Wake()) in self._run.world.timers:
             self._run.apply(Fire(node, Wake()))
 
@@ -130,7 +153,6 @@ class Strategy:
         """Deliver what is not delayed, mostly oldest first."""
         run, random = self._run, self._random
         for _ in range(steps):
-            self._poll()
             self._choose()
             for envelope in [e for e in run.in_flight if e not in self._sorted]:
                 self._draw_fate(envelope)
