@@ -5,7 +5,18 @@ from __future__ import annotations
 import argparse
 import sys
 
-from benchmarks import growth, histories, memory, questions, search, seek, sizes, startup, step
+from benchmarks import (
+    growth,
+    histories,
+    memory,
+    programs,
+    questions,
+    search,
+    seek,
+    sizes,
+    startup,
+    step,
+)
 from benchmarks.measure import HEADING
 
 BENCHMARKS = {
@@ -18,6 +29,7 @@ BENCHMARKS = {
     "sizes": sizes,
     "search": search,
     "questions": questions,
+    "programs": programs,
 }
 
 

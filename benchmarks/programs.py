@@ -1,0 +1,94 @@
+"""Real programs as nodes.  These figures are wall time, because they span several processes."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from functools import partial
+from statistics import median
+from time import perf_counter
+
+from benchmarks.measure import ROOT, Figure
+from playground.catalog.program_file import ProgramFile
+from playground.session.schedule import FairSchedule
+from playground.session.session import Session
+from playground.session.transitions import MessageAction
+from playground.testing import fuzz, load
+
+EXAMPLES = ROOT / "playground" / "programs" / "examples"
+
+REQUEST = b'{"src":"c1","dest":"n1","body":{"type":"echo","echo":"hello","msg_id":1}}\n'
+
+
+def figures(scale: float) -> Iterator[Figure]:
+    yield _delivery(max(int(1_000 * scale), 50))
+    yield _undo()
+    yield from _bug_hunt()
+
+
+def _seconds(work: Callable[[], object]) -> float:
+    began = perf_counter()
+    work()
+    return perf_counter() - began
+
+
+def _delivery_seconds(session: Session) -> float:
+    """Time the delivery of the oldest message."""
+    action = MessageAction("deliver", min(session.state.flights))
+    return _seconds(partial(session.history.do, action))
+
+
+def _delivery(count: int) -> Figure:
+    """The baseline is the same program without a shim, plus a delivery in a Python model."""
+    program = Session(load(f"node:echo:{EXAMPLES / 'echo.py'}"))
+    model = Session(load(str(ROOT / "benchmarks" / "gossip.py")), {"each": 1})
+    command, pipe = [sys.executable, str(EXAMPLES / "echo.py")], subprocess.PIPE
+    ours, pipes, steps = [], [], []
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe) as bare:
+
+        def round_trip() -> None:
+            assert bare.stdin and bare.stdout
+            bare.stdin.write(REQUEST)
+            bare.stdin.flush()
+            bare.stdout.readline()
+
+        for _ in range(count):
+            program.say("ask c1 echo echo=hello")
+            ours.append(_delivery_seconds(program))
+            pipes.append(_seconds(round_trip))
+            steps.append(_delivery_seconds(model))
+            program.say("drop *")
+    measured, trip, step = (1e6 * median(each) for each in (ours, pipes, steps))
+    baseline = f"{trip:.0f} + {step:.0f} us"
+    return Figure(
+        "delivery to a program", f"{measured:.0f} us", baseline, measured / (trip + step), 3
+    )
+
+
+def _undo() -> Figure:
+    protocol = load(f"node:broadcast:{EXAMPLES / 'broadcast.py'}")
+    assert isinstance(protocol, ProgramFile)
+    session, counts = Session(protocol), protocol.module.program.counts
+    for number in range(30):
+        session.say(f"ask c1 broadcast message={number}")
+        session.run(FairSchedule(), 6)
+    before, steps = counts["starts"], session.state.step
+    for line in ["undo"] * steps + ["redo"] * steps:
+        session.say(line)
+    started = counts["starts"] - before
+    return Figure(f"processes for {steps} undos and redos", str(started), "", started, 0, "")
+
+
+def _bug_hunt() -> Iterator[Figure]:
+    """The worst of several seeds."""
+    times, lengths = [], []
+    for seed in range(5):
+        began = perf_counter()
+        protocol = load(f"node:broadcast:{EXAMPLES / 'broadcast_no_retry.py'}")
+        found = fuzz(protocol, seconds=60, seed=seed).violation
+        assert found is not None, "the fuzzer missed the bug"
+        times.append(perf_counter() - began)
+        lengths.append(found.session.state.step)
+    yield Figure("lost broadcast, found and shrunk", f"{max(times):.1f} s", "", max(times), 10, "s")
+    yield Figure("steps of its counterexample", str(max(lengths)), "", max(lengths), 15, "")
