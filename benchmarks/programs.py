@@ -53,12 +53,13 @@ def _delivery(count: int) -> Figure:
             bare.stdin.flush()
             bare.stdout.readline()
 
+        program.say("ask c1 echo echo=hello")
         for _ in range(count):
-            program.say("ask c1 echo echo=hello")
             ours.append(_delivery_seconds(program))
             pipes.append(_seconds(round_trip))
             steps.append(_delivery_seconds(model))
             program.say("drop *")
+            program.say("replay m1")  # a new input, because the node's history has grown
     measured, trip, step = (1e6 * median(each) for each in (ours, pipes, steps))
     baseline = f"{trip:.0f} + {step:.0f} us"
     return Figure(

@@ -22,7 +22,7 @@ from playground.catalog.modules import (
     is_confined,
     sibling,
 )
-from playground.catalog.program_names import is_program
+from playground.catalog.program_names import is_program, refuse_bare_program
 from playground.catalog.protocol_index import first_line as first_line
 from playground.catalog.protocol_index import names as names
 from playground.catalog.protocol_index import offered, packaged
@@ -350,6 +350,7 @@ def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolF
         from playground.catalog.program_file import load_program  # no other command waits for it
 
         return load_program(name, folder)
+    refuse_bare_program((folder or Path()) / name)
     if name.lower().endswith(".py"):
         beside = (folder or Path()) / name
         path = beside if beside.is_file() else Path(name)

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 from playground import consent
+from playground.text.errors import BadInput
 
 PREFIX = "node:"
+
+SUFFIXES = (".py", ".js", ".cjs", ".mjs", ".rb", ".go", ".wasm")
 
 
 def is_program(name: str) -> bool:
@@ -21,6 +25,21 @@ def split(name: str) -> tuple[str, str]:
     """Return the workload and the path."""
     workload, _, path = name.removeprefix(PREFIX).partition(":")
     return workload, path
+
+
+def refuse_bare_program(path: Path) -> None:
+    """Raise BadInput for a program that was named as a protocol.  Importing it would hang."""
+    try:
+        source = path.read_bytes() if path.suffix in SUFFIXES else None
+    except (OSError, ValueError):
+        return
+    if source is None or re.search(rb"\bplayground\b|\bdef setup\(|import \*", source):
+        return
+    if path.suffix != ".py" or re.search(rb"(?i)stdin|maelstrom|init_ok", source):
+        raise BadInput(
+            f"{path.name} looks like a Maelstrom program and not a protocol; "
+            "use playground node or playground fuzz with --workload"
+        )
 
 
 def allow(name: str, folder: Path = Path()) -> None:

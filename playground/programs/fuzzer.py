@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from random import Random
 
 from playground.core import Action, Ask, Deliver, Drop, Duplicate, Envelope, NotEnabled, World
@@ -99,8 +100,13 @@ class Fuzzer:
         """Yield ever shorter failures of the same property."""
         best = failure
 
+        tried: set[Actions] = set()
+
         def failing(actions: Sequence[Action]) -> Actions | None:
             nonlocal best
+            if tuple(actions) in tried:
+                return None
+            tried.add(tuple(actions))
             found = self._replay(actions, failure)
             if found is None or len(found.actions) >= len(best.actions):
                 return None
@@ -108,11 +114,17 @@ class Fuzzer:
             return found.actions
 
         while True:
+            length = len(best.actions)
+            for group in _groups(best.actions):
+                rest = [action for action in best.actions if not group(action)]
+                if len(rest) < len(best.actions) and failing(rest) is not None:
+                    yield best
             for _ in reductions(best.actions, failing):
                 yield best
-            if not any(map(failing, _without_one_request(best.actions))):
+            if any(failing(rest) is not None for rest in _without_one_request(best.actions)):
+                yield best
+            if len(best.actions) == length:
                 return
-            yield best
 
     def _replay(self, actions: Sequence[Action], failure: Failure) -> Failure | None:
         run, length = Run(self._start, [failure.property], self.poll), None
@@ -132,6 +144,24 @@ class Fuzzer:
         for node in failure.world.all(Node):
             if node.past is not None:
                 node.past.verify()
+
+
+def _groups(actions: Actions) -> Iterator[Callable[[Action], bool]]:
+    """Yield tests for related actions that are spread over a run, the largest groups first.  Every
+    attempt starts processes, so it pays to remove much at once."""
+
+    def labels(action: Action) -> list[object]:
+        if isinstance(action, Deliver | Drop | Duplicate):
+            src, dst, kind = action.envelope.src, action.envelope.dst, type(action.envelope.message)
+            return [type(action), dst, (src, dst), (src, dst, kind), (dst, kind)]
+        if isinstance(action, Ask):
+            return [(action.pid, type(action.input))]
+        return [action]
+
+    sizes = Counter(label for action in actions for label in labels(action))
+    for label, size in sizes.most_common():
+        if size > 1:
+            yield partial(lambda label, action: label in labels(action), label)
 
 
 def _without_one_request(actions: Actions) -> Iterator[Actions]:

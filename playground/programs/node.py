@@ -126,11 +126,13 @@ class Node(Role):
     def _run(self, stimulus: Stimulus) -> bool:
         """Return whether the program sent a message to another node."""
         assert self.past is not None
+        had_timers = self.deadline is not None
         self.past = self.past.after(stimulus)
         messages, failure = self.past.output
         if failure:
             self._fail(failure)
-        self._set_timers()
+        if had_timers or self.deadline is not None:
+            self._set_timers()
         sent = [self._route(dst, message) for dst, message in messages if dst != SETUP_CLIENT]
         for dst, message in messages:
             if dst == SETUP_CLIENT and self.awaited and not self.stopped:

@@ -132,6 +132,12 @@ def test_a_session_with_a_forgery_is_saved_without_hidden_state(cli: Cli) -> Non
     assert cli("play", "saved.toml", "--allow-programs").status == 0
 
 
+@pytest.mark.parametrize("name", ["node.py", "node.js"])
+def test_a_program_without_a_workload_is_not_imported_as_a_protocol(cli: Cli, name: str) -> None:
+    ran = cli("fuzz", echo_program(name=name))
+    assert ran.status == 2 and "looks like a Maelstrom program" in ran.err
+
+
 def test_files_beside_a_program_are_not_imported_as_known_bugs() -> None:
     Path("node_wrong.py").write_text("raise SystemExit")
     assert opened(echo_program(), nodes=1).protocol.whole().bugs == {}

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from playground.session_search.fuzz.campaign import Budget
     from playground.session_search.fuzz.planning import Scope
 
-SHRINK_SECONDS = 60
+SHRINK_SECONDS = 120
 
 ENOUGH = 10
 """Requests of one type, of which at least one should succeed."""
