@@ -403,9 +403,7 @@ class Session:
         for flight in self.state.in_flight():
             if flight.held:
                 self.history.do(MessageAction("release", flight.key))
-        if (actions := self.protocol.finish(self.world)) is not None:
-            for action in actions:
-                self.history.do(self._session_action(action))
+        if self._finish_program():
             return
         self._correct_oracles()
         mark, fair = self.history.mark(), FairRun(self.reached, self.seed)
@@ -413,6 +411,13 @@ class Session:
         if fair.storm:
             self.history.roll_back(mark)
             self.settle()
+
+    def _finish_program(self) -> bool:
+        """Let the protocol end the run in its own way. Return whether it has one."""
+        actions = self.protocol.finish(self.world)
+        for action in actions or ():
+            self.history.do(self._session_action(action))
+        return actions is not None
 
     def _session_action(self, action: Action) -> SessionAction:
         """A session delivers the oldest of equal messages."""
@@ -424,6 +429,8 @@ class Session:
 
     def settle(self) -> None:
         """Run the live schedule until every goal is reached, or the nodes no longer change."""
+        if self._finish_program():
+            return
         steady = Steady()
         live = LiveSchedule(self.properties, self.seed, lambda s: self.reached(s) or steady(s))
         self.run(live, LIVE_STEPS if self.world.tampered else FAIR_STEPS)
