@@ -13,7 +13,7 @@ from typing import Any
 
 NAMES = ("chromium", "chromium-browser", "google-chrome")
 FLAGS = ["--disable-gpu", "--disable-background-networking", "--disable-component-update"]
-PATIENCE = 240_000
+PATIENCE = 150_000
 """Milliseconds; the machine may be busy."""
 
 SCREEN = """[...document.querySelectorAll(".xterm-rows > div")]

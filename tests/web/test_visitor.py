@@ -99,10 +99,10 @@ def test_a_copied_link_leads_to_the_same_state(browser: Browser, start: str, lin
 
 
 def test_a_link_to_a_file_of_ones_own_names_its_protocol(browser: Browser) -> None:
-    browser.host.upload("mine.toml", scenarios.find("px_duel").read_bytes())
+    browser.host.upload("mine.toml", scenarios.find("wv_weights").read_bytes())
     opened = browser.open("?open=mine.toml").session
     link = link_to_run(opened, browser.host)
-    assert link.open == "consensus/paxos"
+    assert link.open == "registers/weighted_voting"
     assert browser.open(link.suffix()).session.session.world == opened.session.world
 
 

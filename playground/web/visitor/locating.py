@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 from textual.screen import Screen
 
+from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import assumptions_of
 from playground.catalog.settings import assignments
@@ -82,9 +83,12 @@ def _link_to_protocol(session: Session) -> Link:
         for model in (session.protocol.model(session.nodes), session.world.rules.model)
     )
     model = (f"{key}={json.dumps(v)}" for key, v in actual.items() if v != usual.get(key))
+    setup = {
+        k: as_notation(v) if isinstance(v, list | dict) else v for k, v in session.setup.items()
+    }
     return Link(
         _name(Path(name)) if name.lower().endswith(".py") else name,
-        set=tuple(assignments(session.setup)),
+        set=tuple(assignments(setup)),
         model=tuple(model),
     )
 

@@ -1,0 +1,58 @@
+"""The page of `playground serve` in headless Chromium.  Its terminal is a canvas, so what it shows
+is tested through the WebSocket, in `test_server.py`."""
+
+from __future__ import annotations
+
+import socket
+import subprocess
+import sys
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from tests.web.browser import Tab
+
+pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+
+
+@pytest.fixture
+def address() -> Iterator[str]:
+    pytest.importorskip("textual_serve")
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    url = f"http://127.0.0.1:{port}/ds/playground"
+    options = ["--host=127.0.0.1", f"--port={port}", f"--public-url={url}", "--viewers=1"]
+    command = [sys.executable, "-m", "playground", "serve", "px_duel", *options]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+        assert url in server.stdout.readline()
+        yield url
+        server.terminate()
+    assert server.returncode == 0
+
+
+def test_below_a_path_a_visitor_reloads_and_downloads_and_another_is_refused(
+    chromium: Any, address: str
+) -> None:
+    context, requests = chromium.new_context(), []
+    context.on("request", lambda request: requests.append(request.url))
+    tab = Tab(context)
+    tab.page.goto(f"{address}?do=drop+m7")  # without the last slash
+    tab.page.wait_for_function("history.state?.journal")
+    tab.press("d")
+    while "duplicate" not in tab.link():  # the key may still be on its way
+        pass
+    requests.clear()
+    tab.page.reload()
+    tab.page.wait_for_selector("#cover", state="hidden")
+    with tab.page.expect_download() as started:
+        tab.command("save mine")
+    saved = started.value.path().read_text(encoding="utf-8")
+    assert "drop Accept p1>a1" in saved and "duplicate Accept p1>a2" in saved
+    assert started.value.url.startswith(f"{address}/download/")
+
+    late = Tab(context)
+    late.page.goto(f"{address}/")
+    late.page.get_by_text("This server is full").wait_for()
+    context.close()
+    assert not tab.errors and all(url.startswith(f"{address}/") for url in requests)
