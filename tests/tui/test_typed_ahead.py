@@ -26,10 +26,11 @@ def unhurried(monkeypatch: pytest.MonkeyPatch) -> None:
 
 async def at_once(d: Driver, keys: str) -> None:
     """Queue all keys before the first is handled."""
+    last = d.app._turn + len(keys)
     for key in keys:
         name = "enter" if key == "\r" else _character_to_key(key)
         d.app.post_message(events.Key(name, key))
-    await d.until(lambda: not d.app._ahead and not d.app._busy)
+    await d.until(lambda: d.app._turn == last and not d.app._busy)
 
 
 def test_a_command_that_arrives_in_one_burst_is_executed() -> None:
