@@ -18,7 +18,7 @@ from playground.testing import fuzz, load
 
 EXAMPLES = ROOT / "playground" / "programs" / "examples"
 
-REQUEST = b'{"src":"c1","dest":"n1","body":{"type":"echo","echo":"hello","msg_id":1}}\n'
+REQUEST = b'{"src":"c0","dest":"n0","body":{"type":"echo","echo":"hello","msg_id":1}}\n'
 
 
 def figures(scale: float) -> Iterator[Figure]:
@@ -53,7 +53,7 @@ def _delivery(count: int) -> Figure:
             bare.stdin.flush()
             bare.stdout.readline()
 
-        program.say("ask c1 echo echo=hello")
+        program.say("ask c0 echo echo=hello")
         for _ in range(count):
             ours.append(_delivery_seconds(program))
             pipes.append(_seconds(round_trip))
@@ -72,7 +72,7 @@ def _undo() -> Figure:
     assert isinstance(protocol, ProgramFile)
     session, counts = Session(protocol), protocol.module.program.counts
     for number in range(30):
-        session.say(f"ask c1 broadcast message={number}")
+        session.say(f"ask c0 broadcast message={number}")
         session.run(FairSchedule(), 6)
     before, steps = counts["starts"], session.state.step
     for line in ["undo"] * steps + ["redo"] * steps:

@@ -35,7 +35,6 @@ from playground.protocol import (
     Verdict,
     always,
     outputs,
-    pids,
 )
 from playground.protocol.display import describe
 from playground.protocol.model import Link
@@ -147,7 +146,8 @@ class ProgramProtocol(ModuleType):
         should tolerate. `real_time` runs it without virtual time, and so only forward."""
         if not 1 <= nodes <= MAX_NODES:
             raise ValueError(f"nodes must be from 1 to {MAX_NODES}")
-        names, clients = tuple(pids("n", nodes)), tuple(pids("c", nodes))
+        # Maelstrom counts from 0, whatever its documents say, and programs rely on that.
+        names, clients = (tuple(f"{letter}{i}" for i in range(nodes)) for letter in "nc")
         wanted = self._services(services)
         allowed: dict[Link, bool] = {"lossy": loss, "duplicating": duplicates, "reordering": True}
         model = Model(
@@ -184,4 +184,4 @@ class ProgramProtocol(ModuleType):
         return first.model
 
     def workload(self, nodes: Nodes) -> list[Ask]:
-        return [("c1", self.requests.example)]
+        return [("c0", self.requests.example)]

@@ -35,21 +35,29 @@ def build(path: Path, go: str, wasi: bool = True) -> Path:
     if sys.stderr is sys.__stderr__ and sys.stderr and sys.stderr.isatty() and not output.exists():
         sys.stderr.write(f"Building {path.name}; the first build can take a minute.\n")
     for sources in attempts:
-        command = [go, "build", "-buildvcs=false", "-o", str(output), *sources]
-        child = spawn(
-            command,
-            cwd=folder,
-            env=os.environ | target,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-        )
-        printed = child.communicate()[0].decode(errors="replace")
-        if child.returncode == 0:
+        arguments = ["-buildvcs=false", "-o", str(output), *sources]
+        printed = _errors([go, "build", *arguments], folder, target)
+        if printed and "logrus" in printed:  # old versions need this tag to build for WASI
+            printed = _errors([go, "build", "-tags=appengine", *arguments], folder, target)
+        if printed is None:
             return output
         errors.append(printed)
     # In a folder of separate programs, the errors of the single file are the relevant ones.
     raise CannotRun(_failure(path, errors[-1] if "redeclared" in errors[0] else errors[0], wasi))
+
+
+def _errors(command: list[str], folder: Path, variables: dict[str, str]) -> str | None:
+    """Run a command, and return its output if it fails."""
+    child = spawn(
+        command,
+        cwd=folder,
+        env=os.environ | variables,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+    )
+    printed = child.communicate()[0].decode(errors="replace")
+    return printed if child.returncode else None
 
 
 def _failure(path: Path, printed: str, wasi: bool) -> str:

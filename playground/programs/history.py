@@ -38,7 +38,7 @@ MAX_PROCESSES = 40
 EPOCH, LIFETIME = 1_700_000_000, 3_600
 """The Unix time at which a node first starts, and how much later each restart is."""
 
-SETUP_CLIENT = "c0"
+SETUP_CLIENT = "c99"
 """The sender of `init` and `topology`."""
 
 _processes: dict[Past, Process] = {}

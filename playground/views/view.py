@@ -239,7 +239,7 @@ def label(event: ProtocolEvent | type[ProtocolEvent]) -> str:
     """
     kind = event if isinstance(event, type) else type(event)
     same = kind.__name__.lower() in kind.label.lower().replace("_", "").replace("-", "")
-    return "" if same else kind.label
+    return "" if same or kind.label == kind.__name__ else kind.label
 
 
 # ---- messages in flight

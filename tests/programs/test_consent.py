@@ -24,7 +24,7 @@ title = "A program"
 protocol = "node:echo:node.py"
 setup = { nodes = 1 }
 [[step]]
-do = ["ask c1 echo echo=1", "finish"]
+do = ["ask c0 echo echo=1", "finish"]
 """
 
 
@@ -99,7 +99,7 @@ def test_a_journal_and_a_menu_preview_start_nothing() -> None:
     with consent.policy():
         session = opened(Path("node.py").resolve(), nodes=1)
         journal = Journal.begin(session, None)
-        session.say("ask c1 echo echo=1")
+        session.say("ask c0 echo echo=1")
         journal.close()
     STARTED.unlink()
     with pytest.raises(BadInput, match="refusing to start"):

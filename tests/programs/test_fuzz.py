@@ -46,7 +46,7 @@ def test_a_saved_test_fails_until_the_program_is_fixed(cli: Cli) -> None:
 def test_a_program_that_never_answers_is_unavailable(cli: Cli) -> None:
     echo_program("continue")
     ran = cli("fuzz", "node.py", "-wecho", "--nodes=1")
-    assert ran.status == 1 and "c1 still got no answer" in ran.out
+    assert ran.status == 1 and "c0 still got no answer" in ran.out
 
 
 def test_a_request_type_that_always_fails_is_reported(cli: Cli) -> None:

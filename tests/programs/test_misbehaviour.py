@@ -15,7 +15,7 @@ from playground.text.errors import BadInput
 from tests.cli.conftest import environment
 from tests.programs.conftest import echo_program, opened, violations
 
-ASK = "ask c1 echo echo=bad", "deliver *"
+ASK = "ask c0 echo echo=bad", "deliver *"
 
 
 @pytest.mark.parametrize(
@@ -32,8 +32,8 @@ ASK = "ask c1 echo echo=bad", "deliver *"
         ("while True: pass", "computed for 0.2 s without waiting (an endless loop?)"),
         ("while True: print('x', file=sys.stderr)", "computed for 0.2 s"),
         ("os.read(os.pipe()[0], 1)", "blocked in a call that virtual time does not cover"),
-        ("while True: send('c1', type='x')", "sent over 2,000 messages in one step"),
-        ("send('c1', type='x', x='x' * 10**7)", "wrote over 4 MB to stdout in one step"),
+        ("while True: send('c0', type='x')", "sent over 2,000 messages in one step"),
+        ("send('c0', type='x', x='x' * 10**7)", "wrote over 4 MB to stdout in one step"),
         ("send('n9', type='x')", "sent x to `n9`, which is not a node"),
         ("send('seq' + '-kv', type='read')", "sent to seq-kv, which is not running; add --set"),
     ],
@@ -48,8 +48,8 @@ def test_misbehaviour_is_a_violation_that_can_be_undone(
         patch.setattr(LIMITS, "blocked_seconds", 0.3 if sentence.startswith(("bl", "cl")) else 3)
         for line in ASK:
             session.say(line)
-    assert violations(session)["well_behaved"].startswith(f"n1 {sentence}")
-    for line in ("undo 2", "ask c1 echo echo=good", "finish"):
+    assert violations(session)["well_behaved"].startswith(f"n0 {sentence}")
+    for line in ("undo 2", "ask c0 echo echo=good", "finish"):
         session.say(line)
     assert violations(session) == {}
 
@@ -57,12 +57,12 @@ def test_misbehaviour_is_a_violation_that_can_be_undone(
 @pytest.mark.parametrize(
     ("source", "sentence"),
     [
-        ("print('Starting', flush=True); input(); input()", "n1 printed `Starting`"),
-        ("import sys\nfor _ in sys.stdin: print('{}')", "n1 wrote to stdout without flushing it"),
-        ("input(); input()", "n1 did not answer init with init_ok"),
-        ("import time\nwhile True: time.sleep(1)", "n1 did not answer init"),
-        ("def broken(", "n1 exited with status 1: SyntaxError"),
-        ("", "n1 exited with status 0"),
+        ("print('Starting', flush=True); input(); input()", "n0 printed `Starting`"),
+        ("import sys\nfor _ in sys.stdin: print('{}')", "n0 wrote to stdout without flushing it"),
+        ("input(); input()", "n0 did not answer init with init_ok"),
+        ("import time\nwhile True: time.sleep(1)", "n0 did not answer init"),
+        ("def broken(", "n0 exited with status 1: SyntaxError"),
+        ("", "n0 exited with status 0"),
     ],
 )
 def test_a_program_that_cannot_start_is_explained(source: str, sentence: str) -> None:
@@ -72,13 +72,13 @@ def test_a_program_that_cannot_start_is_explained(source: str, sentence: str) ->
 
 
 def test_a_line_longer_than_a_pipe_arrives() -> None:
-    session = opened(echo_program(), "echo", f"ask c1 echo echo={'x' * 300_000}", nodes=1)
+    session = opened(echo_program(), "echo", f"ask c0 echo echo={'x' * 300_000}", nodes=1)
     session.say("run fifo 2")
     assert len(session.state.requests[-1].reply.result) == 300_000
 
 
 def test_nodes_that_answer_each_other_for_ever_are_a_storm() -> None:
-    program = echo_program("send('n2' if me == 'n1' else 'n1', type='ping')")
+    program = echo_program("send('n1' if me == 'n0' else 'n0', type='ping')")
     session = opened(program, "echo", *ASK, "finish", nodes=2)
     assert "a message storm" in violations(session)["quiescent"]
 
@@ -89,12 +89,12 @@ def test_a_replay_that_differs_refuses_the_step_and_keeps_the_past() -> None:
             file.write("x")
         body["echo"] = os.path.getsize("count")
     """)
-    session = opened(program, "echo", *ASK, *ASK, "undo 3", "ask c1 echo echo=other", nodes=1)
+    session = opened(program, "echo", *ASK, *ASK, "undo 3", "ask c0 echo echo=other", nodes=1)
     world = session.world
     with pytest.raises(
         BadInput, match=r'not deterministic.*input 2 \(echo\).*"echo": 3.*"echo": 1'
     ):
-        session.say("deliver echo c1>n1")
+        session.say("deliver echo c0>n0")
     assert session.world == world
     session.say("goto b1")
 
@@ -102,7 +102,7 @@ def test_a_replay_that_differs_refuses_the_step_and_keeps_the_past() -> None:
 def test_an_edit_during_a_session_is_not_blamed_on_nondeterminism() -> None:
     session = opened(echo_program(), "echo", *ASK, "undo 2", nodes=1)
     Path("node.py").write_text("")
-    session.say("ask c1 echo echo=other")
+    session.say("ask c0 echo echo=other")
     with pytest.raises(BadInput, match="has been edited since it was opened"):
         session.say("deliver *")
 

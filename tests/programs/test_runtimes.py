@@ -35,7 +35,7 @@ import datetime, json, queue, random, sys, threading, time, uuid
 from concurrent.futures import ThreadPoolExecutor
 def answer(request, **body):
     body.update(type=request["body"]["type"] + "_ok", in_reply_to=request["body"]["msg_id"])
-    print(json.dumps({"src": "n1", "dest": request["src"], "body": body}), flush=True)
+    print(json.dumps({"src": "n0", "dest": request["src"], "body": body}), flush=True)
 def later(request):
     time.sleep(1200)
     threading.Event().wait(1200)
@@ -56,7 +56,7 @@ async def serve(wait):
     await asyncio.sleep(wait)
     body = {"type": request["body"]["type"] + "_ok", "in_reply_to": request["body"]["msg_id"]}
     body["id"] = [int(time.time()), secrets.token_hex(), os.getpid()]
-    print(json.dumps({"src": "n1", "dest": request["src"], "body": body}), flush=True)
+    print(json.dumps({"src": "n0", "dest": request["src"], "body": body}), flush=True)
 async def main():
     await serve(0)
     while True:
@@ -72,7 +72,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (body.type !== 'init') await sleep(3600e3);
   const id = [Math.floor(new Date() / 1000), Math.random(), randomUUID()];
   const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, id };
-  console.log(JSON.stringify({ src: 'n1', dest: src, body: reply }));
+  console.log(JSON.stringify({ src: 'n0', dest: src, body: reply }));
 }
 """,
     "probe.rb": """
@@ -84,7 +84,7 @@ while (line = gets)
     sleep 3600 if type != "init"
     id = [Time.now.to_i, rand, SecureRandom.uuid]
     body = { type: type + "_ok", in_reply_to: msg_id, id: id }
-    puts JSON.generate(src: "n1", dest: request["src"], body: body)
+    puts JSON.generate(src: "n0", dest: request["src"], body: body)
   end
 end
 """,
@@ -105,7 +105,7 @@ func main() {
         for key := range map[int]int{1: 0, 2: 0, 3: 0, 4: 0} { id = append(id, key) }
         type object = map[string]any
         body := object{"type": kind + "_ok", "in_reply_to": request.Body["msg_id"], "id": id}
-        json.NewEncoder(os.Stdout).Encode(object{"src": "n1", "dest": request.Src, "body": body})
+        json.NewEncoder(os.Stdout).Encode(object{"src": "n0", "dest": request.Src, "body": body})
     }
 }
 """,
@@ -130,7 +130,7 @@ def test_time_is_virtual_and_randomness_depends_on_the_seed(name: str) -> None:
     Path(name).write_text(PROBES[name])
 
     def generated(seed: int) -> Any:
-        lines = "ask c1 generate", "deliver *", "run fifo 5"
+        lines = "ask c0 generate", "deliver *", "run fifo 5"
         return result(opened(Path(name).resolve(), "unique-ids", *lines, nodes=1, seed=seed))
 
     first = generated(0)
@@ -174,14 +174,14 @@ def test_any_other_executable_runs_in_real_time_and_only_forward() -> None:
     wrapper = Path("run").resolve()
     wrapper.write_text(f"#!/bin/sh\nexec '{sys.executable}' '{echo_program()}'\n")
     wrapper.chmod(0o755)
-    session = opened(wrapper, "echo", "ask c1 echo echo=1", "finish", nodes=1)
+    session = opened(wrapper, "echo", "ask c0 echo echo=1", "finish", nodes=1)
     assert (result(session), violations(session)) == ("ping", {})
-    assert pane_of(session.world.nodes["n1"]).status == "real time, forward only"
+    assert pane_of(session.world.nodes["n0"]).status == "real time, forward only"
     end = session.state.step
-    for line in ("goto 3", "ask c1 echo echo=2"):
+    for line in ("goto 3", "ask c0 echo echo=2"):
         session.say(line)
-    with pytest.raises(BadInput, match="runs in real time, so n1 cannot branch off"):
-        session.say("deliver echo c1>n1 echo=2")
-    for line in (f"goto b1.{end}", "ask c1 echo echo=3", "finish"):
+    with pytest.raises(BadInput, match="runs in real time, so n0 cannot branch off"):
+        session.say("deliver echo c0>n0 echo=2")
+    for line in (f"goto b1.{end}", "ask c0 echo echo=3", "finish"):
         session.say(line)
     assert session.state.requests[-2].reply.result == 3

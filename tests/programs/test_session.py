@@ -16,7 +16,7 @@ from playground.views.preview import preview
 from tests.cli.conftest import Cli
 from tests.programs.conftest import EXAMPLES, counts, echo_program, opened, violations
 
-BROADCAST = "ask c1 broadcast message=7", "deliver broadcast c1>n1"
+BROADCAST = "ask c0 broadcast message=7", "deliver broadcast c0>n0"
 
 
 def pane(session: Session, pid: str) -> dict[str, str]:
@@ -30,61 +30,65 @@ def in_flight(session: Session) -> list[str]:
 def test_messages_can_be_selected_edited_and_forged_by_type_and_field() -> None:
     session = opened("broadcast.py", "broadcast", *BROADCAST, "edit m3 message=8")
     session.say("deliver gossip * message=8")
-    session.say("forge gossip n3>n2 message=9")
-    session.say("deliver gossip n3>n2")
-    assert pane(session, "n2")["log"] == "has [8, 9]"
-    with pytest.raises(BadInput, match="no gosip n1>n3 is in flight; there are m2 broadcast_ok"):
-        session.say("deliver gosip n1>n3")
+    session.say("forge gossip n2>n1 message=9")
+    session.say("deliver gossip n2>n1")
+    assert pane(session, "n1")["log"] == "has [8, 9]"
+    with pytest.raises(BadInput, match="no gosip n0>n2 is in flight; there are m2 broadcast_ok"):
+        session.say("deliver gosip n0>n2")
     form = message_forms.forge(session, {}, session.state.flight("m4").envelope)
-    assert form.spell(form.values()) == "forge gossip n1>n3 message=7 msg_id=2"
+    assert form.spell(form.values()) == "forge gossip n0>n2 message=7 msg_id=2"
 
 
 def test_the_pane_follows_undo_which_starts_no_process() -> None:
-    session = opened("broadcast.py", "broadcast", *BROADCAST, "fire n1 Alarm", nodes=2)
-    after, before = counts(session), pane(session, "n1")
+    session = opened("broadcast.py", "broadcast", *BROADCAST, "fire n0 Alarm", nodes=2)
+    after, before = counts(session), pane(session, "n0")
     assert before == {
-        "log": "retries 7 to n2",
+        "log": "retries 7 to n1",
         "clock": "1.003 s",
         "deadline": "2.003 s",
         "answer": "broadcast_ok re #1",
     }
     session.say("undo")
-    assert (pane(session, "n1")["log"], pane(session, "n1")["deadline"]) == ("has [7]", "1.003 s")
+    assert (pane(session, "n0")["log"], pane(session, "n0")["deadline"]) == ("has [7]", "1.003 s")
     session.say("undo")
     assert "sends gossip" in " ".join(preview(session, session.state.flight("m1")).effects)
     session.say("redo 2")
     assert "deliver it and undo" in preview(session, session.state.flight("m3")).effects[-1]
     session.verdicts()
-    assert (pane(session, "n1"), counts(session)) == (before, after)
+    assert (pane(session, "n0"), counts(session)) == (before, after)
 
 
 def test_a_branch_replays_the_history_in_one_new_process() -> None:
     session = opened("broadcast.py", "broadcast", *BROADCAST, "undo 2", nodes=1)
-    for line in ("ask c1 broadcast message=8", "deliver *"):
+    for line in ("ask c0 broadcast message=8", "deliver *"):
         session.say(line)
-    assert pane(session, "n1")["log"] == "has [8]"
+    assert pane(session, "n0")["log"] == "has [8]"
     assert counts(session) == {"starts": 2, "replayed": 2, "inputs": 4}
     assert pickle.loads(pickle.dumps(session.world)) == session.world
 
 
+def test_nodes_are_numbered_from_zero_as_in_maelstrom() -> None:
+    assert opened("echo.py", nodes=2).world.rules.pids == ("n0", "n1", "c0", "c1")
+
+
 def test_a_restart_loses_all_state_and_leaves_the_model() -> None:
-    lines = *BROADCAST, "deliver *", "crash n1", "recover n1", "finish"
+    lines = *BROADCAST, "deliver *", "crash n0", "recover n0", "finish"
     session = opened("broadcast.py", "broadcast", *lines, nodes=1)
     assert list(violations(session)) == ["converged"]
     assert session.outside()
 
 
 def test_finish_lets_retries_repair_a_loss() -> None:
-    lines = *BROADCAST, "cut {n1} | {n2}", "fire n1 Wake", "finish"
+    lines = *BROADCAST, "cut {n0} | {n1}", "fire n0 Wake", "finish"
     session = opened("broadcast.py", "broadcast", *lines, nodes=2)
-    assert (violations(session), pane(session, "n2")["answer"][:21]) == (
+    assert (violations(session), pane(session, "n1")["answer"][:21]) == (
         {},
         "read_ok messages (7) ",
     )
 
 
 def test_the_user_chooses_a_stale_answer() -> None:
-    lines = "ask c1 add delta=2", "run fifo 6", "ask c2 read", "run fifo 2"
+    lines = "ask c0 add delta=2", "run fifo 6", "ask c1 read", "run fifo 2"
     session = opened("counter_stale_read.py", "g-counter", *lines, nodes=2)
     for stale, value in ((1, 0), (0, 2)):
         for line in (f"choose seq-kv Answer stale={stale}", "run fifo 2"):
@@ -106,25 +110,25 @@ def test_requests_wait_for_an_init_that_uses_a_service() -> None:
         "node.on(lambda body: {'echo': body['echo']}, 'echo')\n"
         "node.run()\n"
     )
-    session = opened(program, "echo", "ask c1 echo echo=1", "deliver echo c1>n1", nodes=1)
-    assert in_flight(session) == ["ts(1) n1>lin-tso"]
+    session = opened(program, "echo", "ask c0 echo echo=1", "deliver echo c0>n0", nodes=1)
+    assert in_flight(session) == ["ts(1) n0>lin-tso"]
     session.say("run fifo 2")
-    assert in_flight(session) == ["echo_ok(1, 1) n1>c1"]
+    assert in_flight(session) == ["echo_ok(1, 1) n0>c0"]
 
 
 def test_a_forwarded_request_keeps_its_claimed_sender() -> None:
     program = echo_program("""
-        if me == "n1":
-            print(json.dumps({**request, "dest": "n2"}), flush=True)
+        if me == "n0":
+            print(json.dumps({**request, "dest": "n1"}), flush=True)
             continue
     """)
-    session = opened(program, "echo", "ask c1 echo echo=1", "deliver *", nodes=2)
-    session.say("deliver echo n1>n2 claimed_src=c1")
-    assert in_flight(session) == ["echo_ok(1, 1) n2>c1"]
+    session = opened(program, "echo", "ask c0 echo echo=1", "deliver *", nodes=2)
+    session.say("deliver echo n0>n1 claimed_src=c0")
+    assert in_flight(session) == ["echo_ok(1, 1) n1>c0"]
 
 
 def test_a_session_with_a_forgery_is_saved_without_hidden_state(cli: Cli) -> None:
-    lines = "forge hello n1>n1 data={a: (1, true, -)}", "deliver *", "ask c1 echo echo=1", "finish"
+    lines = "forge hello n0>n0 data={a: (1, true, -)}", "deliver *", "ask c0 echo echo=1", "finish"
     session = opened(echo_program(), "echo", *lines, nodes=1)
     write(as_scenario(session, "Saved"), Path("saved.toml"))
     saved = Path("saved.toml").read_text()

@@ -33,7 +33,7 @@ async def test_a_node_shows_its_log_and_looking_around_starts_no_process() -> No
         await d.press("down", "down", "f", "escape", "u")
         assert "has [1]" not in d.text()
         assert counts(d.session) == before
-        for line in ("redo", "drop gossip n1>n2", "finish"):
+        for line in ("redo", "drop gossip n0>n1", "finish"):
             await d.command(line)
         assert [broken.property for broken in d.session.state.broken] == ["converged"]
 
