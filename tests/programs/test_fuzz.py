@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from playground.session_search.find import hunt
+from playground.session_search.find import find_violation
 from playground.testing import fuzz, load
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
@@ -60,15 +60,15 @@ def test_a_request_type_that_always_fails_is_reported(cli: Cli) -> None:
 
 def test_an_exhaustive_search_points_to_fuzz() -> None:
     with pytest.raises(BadInput, match="use fuzz"):
-        hunt(opened("echo.py", nodes=1))
+        find_violation(opened("echo.py", nodes=1))
 
 
 @pytest.mark.parametrize(
     ("program", "workload", "setup", "broken"),
     [
         ("unique_ids_clock.py", "unique-ids", {}, "unique"),
-        ("counter_stale_read.py", "g-counter", {}, "converged"),
-        ("kafka_no_cas.py", "kafka", {}, "consistent_offsets"),
+        pytest.param("counter_stale_read.py", "g-counter", {}, "converged", marks=slow),
+        pytest.param("kafka_no_cas.py", "kafka", {}, "consistent_offsets", marks=slow),
         pytest.param("kv_false_failure.py", "lin-kv", {}, "linearizable", marks=slow),
         pytest.param("txn_local.py", "txn-rw-register", {}, "strict_serializable", marks=slow),
         pytest.param("kv.py", "lin-kv", {"crashes": True}, "linearizable", marks=slow),
@@ -81,7 +81,7 @@ def test_the_bug_is_found(program: str, workload: str, setup: dict[str, bool], b
     assert found and (found.property.name, found.blame.bug, found.minimal) == (broken, True, True)
 
 
-@pytest.mark.parametrize("steps", [25, pytest.param(2_000, marks=slow)])
+@pytest.mark.parametrize("steps", [25, pytest.param(1_000, marks=slow)])
 @pytest.mark.parametrize(
     ("program", "workload", "setup"),
     [

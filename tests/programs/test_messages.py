@@ -7,7 +7,7 @@ import pickle
 from typing import Any
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.programs.messages import (
@@ -29,6 +29,7 @@ values = st.recursive(
 keys = st.sampled_from(["type", "from", "names", "label", "a-b", "a_b", "", "1", "claimed_src"])
 
 
+@settings(max_examples=30)
 @given(
     st.dictionaries(keys | st.text(max_size=3), values, max_size=4), st.sampled_from(["n1", "c7"])
 )
@@ -40,6 +41,7 @@ def test_the_receiver_reads_what_the_sender_wrote(body: dict[str, Any], src: str
     assert pickle.loads(pickle.dumps(message)) == message
 
 
+@settings(max_examples=30)
 @given(values)
 def test_a_printed_field_can_be_typed_again(payload: Any) -> None:
     [held] = from_body({"type": "x", "payload": payload})

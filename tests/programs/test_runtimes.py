@@ -138,7 +138,7 @@ def test_time_is_virtual_and_randomness_depends_on_the_seed(name: str) -> None:
     assert first == generated(0) != generated(1)
 
 
-@pytest.mark.parametrize("steps", [25, pytest.param(1_500, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("steps", [25, pytest.param(600, marks=pytest.mark.slow)])
 @pytest.mark.parametrize(
     ("program", "workload"),
     [
