@@ -38,7 +38,7 @@ def test_below_a_path_a_visitor_reloads_and_downloads_and_another_is_refused(
     context.on("request", lambda request: requests.append(request.url))
     tab = Tab(context)
     tab.page.goto(f"{address}?do=drop+m7")  # without the last slash
-    tab.page.wait_for_function("history.state?.journal")
+    tab.page.wait_for_selector("#cover", state="hidden")
     tab.press("d")
     while "duplicate" not in tab.link():  # the key may still be on its way
         pass

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 import msgspec
 from textual.screen import Screen
 
+from playground.catalog import plugins
 from playground.catalog.arguments import as_notation
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import assumptions_of
@@ -98,4 +99,5 @@ def _name(path: Path) -> str:
     path, here = path.resolve(), Path.cwd().resolve()
     if path.is_relative_to(here):
         return path.relative_to(here).as_posix()
-    return f"{path.parent.name}/{path.stem}"
+    others = {file.resolve(): name for name, file in plugins.scripts().items()}
+    return others.get(path, f"{path.parent.name}/{path.stem}")
