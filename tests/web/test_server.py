@@ -202,6 +202,7 @@ async def test_a_reload_resumes_a_visitors_run_which_nobody_else_gets() -> None:
         assert "drop m7" not in other.text()
 
 
+@pytest.mark.slow
 @on_screen
 async def test_followers_share_one_rendering_and_cannot_act() -> None:
     followers = Followers()

@@ -205,6 +205,7 @@ async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Br
         assert d.where == "Contents"
 
 
+@pytest.mark.slow
 @on_screen
 async def test_a_reload_resumes_a_comparison_off_its_script(browser: Browser) -> None:
     async with browser.visiting("?open=coordinator_dies&until=1") as d:
