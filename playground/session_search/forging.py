@@ -138,6 +138,7 @@ class Candidates:
     ) -> None:
         self._pids, self._corrupt, self._words = tuple(pids), corrupt, tuple(words)
         self._seen: dict[Any, dict[Any, None]] = {}
+        self._values: dict[tuple[Any, int], list[Any]] = {}
         for message in observed:
             self._note(type(message), message)
 
@@ -151,10 +152,12 @@ class Candidates:
 
     def values(self, kind: Any, depth: int) -> list[Any]:
         """Return candidate values of a type, observed ones first."""
-        seen = list(islice(self._known(kind), FEW))
-        others = self._others(kind, depth) if depth else ()
-        found = dict.fromkeys([*seen, *others, *self._changed(kind, seen, depth)])
-        return list(islice(found, MOST))
+        if (kind, depth) not in self._values:
+            seen = list(islice(self._known(kind), FEW))
+            others = self._others(kind, depth) if depth else ()
+            found = dict.fromkeys([*seen, *others, *self._changed(kind, seen, depth)])
+            self._values[kind, depth] = list(islice(found, MOST))
+        return self._values[kind, depth]
 
     def _known(self, kind: Any) -> Iterable[Any]:
         """Return the observed values of a type. An untyped field without any uses those of all
