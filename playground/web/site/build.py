@@ -134,10 +134,14 @@ def _write(folder: Path, assets: Mapping[str, bytes], pyodide: object) -> None:
     sizes = {file: len(assets[file]) for file in ("python.bin", "files.bin")}
     page = Template((STATIC / "site.html").read_text(encoding="utf-8"))
     settings = json.dumps({"sizes": sizes, "pyodide": pyodide})
+    # Only the replaced page's assets are ours to delete, unless a copy of it still needs them.
+    replaced = set(ASSETS.findall(text_or_nothing(folder / "index.html")))
     write_text(page.substitute(assets=name, settings=settings), folder / "index.html")
-    for old in folder.iterdir():
-        if ASSETS.fullmatch(old.name) and old.name != name:
-            shutil.rmtree(old)
+    needed = {
+        old for kept in folder.glob("*.html") for old in ASSETS.findall(text_or_nothing(kept))
+    }
+    for old in replaced - needed:
+        shutil.rmtree(folder / old, ignore_errors=True)
 
 
 def write_all(folder: Path, files: Mapping[str, bytes]) -> None:
