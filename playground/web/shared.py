@@ -42,7 +42,8 @@ def collect(names: Sequence[str]) -> Shared:
     """Check the named files, and add those that they name or import.  Raises BadInput."""
     given = list(dict.fromkeys(map(_file, names)))
     # `*.py` also matches known bugs, traitors and helper modules, which are no protocols.
-    needed = {other for path in given for other in _needs(path)}
+    modules = [path for path in given if path.suffix.lower() == ".py"]
+    needed = {other for path in modules for other in _needs(path)}
     listed = [path for path in given if path not in needed or not _is_helper(path)]
     for path in listed:
         check(str(path))

@@ -11,7 +11,7 @@ import pytest
 from playground.text.errors import BadInput
 from playground.web.shared import Shared, collect
 from playground.web.site import runtime
-from playground.web.site.build import build
+from playground.web.site.build import _write, build
 from playground.web.wasm.storage import Storage
 from tests.web.conftest import write_class
 
@@ -25,6 +25,12 @@ def test_a_course_brings_the_files_that_it_needs_and_no_others(home: Path) -> No
     needed = {"labs/task.toml", "relay.py", "relay_words.py", "relay_wrong.py"}
     assert shared.files.keys() == {"week1.toml", *needed}
     assert collect(["relay.py", "relay_words.py", "relay_wrong.py"]).listed == ("relay.py",)
+
+
+def test_a_variant_that_a_scenario_plays_is_listed(home: Path) -> None:
+    Path("variant.py").write_text("from protocols.consensus.paxos import *")
+    Path("lesson.toml").write_text('title = "x"\nprotocol = "variant.py"')
+    assert collect(["lesson.toml", "variant.py"]).listed == ("lesson.toml", "variant.py")
 
 
 @pytest.mark.parametrize(
@@ -51,6 +57,21 @@ def test_another_page_is_never_replaced() -> None:
         build(Path(), Shared(), print)
     with pytest.raises(BadInput, match="folder first"):
         build(Path("lesson.toml"), Shared(), print)
+
+
+def test_building_again_deletes_only_assets_of_the_replaced_page() -> None:
+    site, foreign = Path("site"), Path("site/assets-0123456789ab")
+    foreign.mkdir(parents=True)
+
+    def write(version: bytes) -> set[bytes]:
+        _write(site, {"python.bin": b"", "files.bin": version}, {})
+        return {path.read_bytes() for path in site.glob("*/files.bin")}
+
+    assert write(b"1") == write(b"1") == {b"1"}
+    assert write(b"2") == {b"2"}
+    (site / "week2.html").write_bytes((site / "index.html").read_bytes())
+    assert write(b"3") == {b"2", b"3"}
+    assert foreign.exists()
 
 
 def test_a_missing_npm_is_named(home: Path, monkeypatch: pytest.MonkeyPatch) -> None:
