@@ -341,8 +341,8 @@ class ProtocolFile:
 def load(name: str, folder: Path | None = None, again: bool = True) -> ProtocolFile:
     """Load a protocol by name (family/name or name) or from a .py file. Raises BadInput.
 
-    A file is looked for in `folder`, then in the working directory. With `again`, it is imported
-    anew.
+    A file is looked for in `folder`, then in the working directory. With `again`, it is
+    re-imported.
     """
     if is_program(name):
         if is_confined():  # before anything reveals whether its path exists

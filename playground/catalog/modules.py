@@ -100,7 +100,7 @@ class _Beside:
 def from_file(path: Path, again: bool = True) -> ModuleType:
     """Import a protocol file under its plain name, which sibling files and pickle use to find it.
 
-    Modules from the same folder are imported anew only if any of them has changed. The same holds
+    Modules from the same folder are re-imported only if any of them has changed. The same holds
     for the file itself unless `again` is set.
     """
     if advice := _refusal.get():

@@ -65,7 +65,7 @@ def command(
         check(name)
     check_settings()
     if not (find_spec("aiohttp") and find_spec("textual_serve")):
-        raise BadInput("this needs the extra web: pip install '.[web]'")
+        raise BadInput("serve needs the extra 'web': pip install '.[web]'")
     from playground.web.server.followers import Followers
     from playground.web.server.server import Server
     from playground.web.server.visitors import Visitors

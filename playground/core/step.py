@@ -383,7 +383,7 @@ def _cut(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
 
 
 def _inject(world: World, wanted: Envelope) -> Step:
-    """Put a forgery in flight.  One with a bad tag reaches no handler, so it excuses no failure."""
+    """Put a forgery in flight.  It marks the run as tampered, unless its tag is invalid."""
     forgery = as_forged(world, wanted)
     return _put(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 

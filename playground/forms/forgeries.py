@@ -131,7 +131,7 @@ def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | 
 
 
 def _moved(original: Message | None, message: Message) -> int:
-    """Count the differing numeric fields, which say where a message belongs, such as its round."""
+    """Count the numeric fields that differ, such as the round or sequence number."""
     return sum(_is_place(new) for _, new in _differing(original or message, message))
 
 

@@ -170,7 +170,7 @@ def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFligh
 
 
 def _together(options: Sequence[Options]) -> Options:
-    """Combine several traitors' options. Each does its part if the receiver would accept it."""
+    """Combine several traitors' options. Each sends its message unless it would be rejected."""
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
         if option.lines and not option.effect.startswith("✗"):

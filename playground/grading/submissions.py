@@ -94,7 +94,7 @@ def _handed_in(entry: Path, skipped: list[Path]) -> list[Path]:
     """Return the files at or below `entry`, except for attachments to a TOML file.
 
     A folder may hold one student's files or those of a whole class. In doubt a file is kept, so
-    that nobody is missing from the gradebook.
+    that no student is missing from the gradebook.
     """
     files = sorted(_below(entry)) or [entry]
     solutions = Counter(_owner(file) for file in files if _is_toml(file))

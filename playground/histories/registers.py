@@ -122,7 +122,7 @@ class _Writes:
         return begun > bisect_left(self.ended, read.invoked)
 
     def may_return(self, read: Operation, settled: int) -> bool:
-        """Return whether a write of the read's value overlaps it or is among the last before it."""
+        """Return whether a concurrent or latest preceding write wrote the value that was read."""
         assert read.responded is not None
         calls, ends = self.by_value.get(read.result, ([], []))
         begun = bisect_right(calls, read.responded)

@@ -94,7 +94,7 @@ def publish(here: LecturePlace) -> None:
 
 
 def pause() -> None:
-    """Tell the audience of this process's lecture, if it has one, that there is nothing to see."""
+    """Notify the followers of this process's lecture, if any, that it is paused."""
     if _lock_file() in _locks and (last := _last()):
         publish(last[0]._replace(paused=True))
 
@@ -118,7 +118,7 @@ def _lock_file() -> Path:
 
 
 def _hold(path: Path) -> None:
-    """Lock the file.  The system releases it however the process ends."""
+    """Lock the file.  The OS releases the lock even if the process is killed."""
     if path in _locks:
         return
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)

@@ -67,7 +67,7 @@ class Playback:
     """
 
     def __init__(self, file: ScenarioFile, seed: int | None = None, again: bool = True) -> None:
-        """Without `again`, an unchanged protocol file is not imported anew, so that this session's
+        """Without `again`, an unchanged protocol file is not re-imported, so that this session's
         worlds can be compared with those of an earlier one."""
         self.file = file
         self.scenario: Scenario = file.scenario

@@ -120,7 +120,7 @@ def _steps(
 def _surviving(
     executed: Sequence[tuple[range, ScenarioStep]], end: int
 ) -> list[tuple[range, ScenarioStep]]:
-    """Leave out the script steps that go back in time, and those that they undid."""
+    """Omit the script steps that rewind the run, and the steps that they undid."""
     kept = []
     for taken, step in reversed(executed):
         if taken.start <= taken.stop <= end + 1:

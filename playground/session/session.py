@@ -413,14 +413,14 @@ class Session:
             self.settle()
 
     def _finish_program(self) -> bool:
-        """Let the protocol end the run in its own way. Return whether it has one."""
+        """Run the protocol's custom finish procedure, and return whether it has one."""
         actions = self.protocol.finish(self.world)
         for action in actions or ():
             self.history.do(self._session_action(action))
         return actions is not None
 
     def _session_action(self, action: Action) -> SessionAction:
-        """A session delivers the oldest of equal messages."""
+        """Convert a core action to a session action, choosing the oldest of equal messages."""
         if isinstance(action, Ask | Fire):
             return action
         assert isinstance(action, Deliver)

@@ -220,7 +220,7 @@ class FairRun:
         self._rounds.append(form)
         stalled = state.world.time is None and len(self._rounds) - self._progress[1] > STORM
         self.storm = stalled and state.clock.hinted
-        # A forgery can block one slot for good, while retries add others and so never repeat.
+        # A forgery can block a slot forever while retries add new slots, so no state repeats.
         return self.storm or (stalled and state.world.tampered and isinstance(timer, Fire))
 
 

@@ -50,7 +50,7 @@ def _obstacles(state: State, properties: Iterable[Property]) -> Iterator[tuple[s
 
 
 def _unobstructed(state: State) -> tuple[str, Remedy]:
-    """Explain a run in which no message is kept from a running node."""
+    """Explain why a run is idle although no message to a running node is blocked."""
     world = state.world
     if due := owed(world):
         kinds = _list({type(ask.input).__name__ for ask in due})

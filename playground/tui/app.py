@@ -151,7 +151,7 @@ class Playground(BaseApp):
         self._begin(event.opened)
 
     def on_restarted(self, event: Restarted) -> None:
-        """Replace the topmost session; whatever it covers stays."""
+        """Replace the topmost session, keeping the screens below it."""
         while not isinstance(self.screen, play.Play):
             self.pop_screen()
         self._close_session()

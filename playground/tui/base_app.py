@@ -87,7 +87,7 @@ class BaseApp(TypedAhead, Notices):
             self.notify(visible(str(message)), severity="warning", markup=False)
 
     def _settle(self, rest: Iterator[None]) -> None:
-        """Load lazy modules between key presses, then freeze the heap to spare the collector."""
+        """Load lazy modules between key presses, then freeze the heap to reduce GC work."""
         for _ in rest:
             self.set_timer(PAUSE, partial(self._settle, rest))
             return

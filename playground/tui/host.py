@@ -1,4 +1,4 @@
-"""What the app needs from its surroundings: a terminal, unless `playground.web` installs a page."""
+"""The app's host environment: a terminal, or a browser page if `playground.web` installs one."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ if TYPE_CHECKING:
 
 
 class Host:
-    """A terminal, whose user owns the machine."""
+    """The default host: a local terminal, whose user may access any file."""
 
     hidden: frozenset[str] = frozenset()
     """The ids of the actions that can't work here."""
 
     def files(self) -> dict[str, str] | None:
-        """Return the menu family of each file on offer, by its path.  Previews may load them.
+        """Return the menu family of each available file, by its path.  Previews may load them.
 
         None offers the scenarios of the working directory, without loading them.
         """
@@ -28,7 +28,7 @@ class Host:
         """Raise BadInput if the user may not save to this path."""
 
     def saved(self, path: Path) -> str:
-        """Hand a saved scenario to the user, and return the notice that says so."""
+        """Make a saved scenario available to the user, and return the confirmation to show."""
         return f"saved: playground play {quote(str(path))}"
 
     def search_worker(self) -> SearchWorker:

@@ -1,4 +1,4 @@
-"""Runs the app with what the command line has asked for, and reports how it ended."""
+"""Runs the app with the command-line arguments, and reports how it ended."""
 
 from __future__ import annotations
 

@@ -299,7 +299,7 @@ def note_of(event: StepRecord, lanes: Lanes | None = None) -> str:
     if event.what is not None and event.src is not None:
         parts.insert(1 if event.discarded else 0, event_text(event.what))
     if event.action == "forge":
-        parts[:0] = [] if event.outside else ["forged"]  # the broken assumption says so
+        parts[:0] = [] if event.outside else ["forged"]  # else the broken assumption shows it
     elif event.action in ("ask", "fire", "choose"):
         missing = (
             lanes is not None and event.what is not None and not lanes.holds(event_text(event.what))

@@ -215,8 +215,8 @@ class Voter(Site, commit.ResourceManager):
             self.output(Granted(tx))
 
     def turn(self) -> int:
-        """Return after how many silent ticks this site takes over. Turns are staggered, so a
-        running site finishes before the next one starts.
+        """Return the number of silent ticks after which this site takes over. Turns are staggered,
+        so a running site finishes before the next one starts.
         """
         return 2 * self.participants.index(self.pid) + 2
 

@@ -16,8 +16,8 @@ Compare  Plain raft adds or removes one server at a time, with one entry each.  
 Roles    As in Raft with `prevote`.  `ChangeMembers` names the new configuration, and is forwarded
          to the leader; like a command, it may be lost or repeated.  It is refused during another
          change.  `AddServer` and `RemoveServer` also use joint consensus.  A leader outside C_new
-         steps down when C_new is committed.  Other removed servers never receive C_new, and ask
-         for pre-votes in vain until they are shut down.
+         steps down when C_new is committed.  Other removed servers never receive C_new, and keep
+         requesting pre-votes, without success, until they are shut down.
 Cost     Two entries: 2 messages for each follower in C_old,new, then 2 for each follower in C_new.
          Bringing the log of a new server up to date takes at least 2 more.
 Source   Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended

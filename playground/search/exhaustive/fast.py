@@ -246,7 +246,7 @@ class FastSearch(Search):
                 found = np.flatnonzero((level.rows == words[:, None]).all(axis=0))
                 if len(found):
                     return depth, int(found[0])
-        raise Mismatch("a world of the search can't be found again")
+        raise Mismatch("a visited state is missing from the search's records")
 
 
 class Group:

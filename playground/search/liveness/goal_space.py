@@ -110,7 +110,7 @@ class GoalSpace(Space):
         return self._compiled(self._hear(i, asks, bits))
 
     def _hear(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
-        """Yield the moves for those reports that change something at node `i`."""
+        """Yield the moves for the oracle reports that change node `i`."""
         number = self.bodies[i].of(bits)
         heard = (self._local(i, bits, number, ask, 0) for ask in asks)
         return (move for move in heard if move.delta or move.sent)

@@ -59,7 +59,7 @@ def interrupted(
 
 
 def _crashed(behaviour: Behaviour, i: int, body: int, now: Instant | None) -> int:
-    """Return the state that a crash leaves of this one."""
+    """Return this node state after a crash."""
     if behaviour.bodies[i][body].down:
         return body
     return behaviour.react(i, body, Crash(behaviour.pids[i]), now).body

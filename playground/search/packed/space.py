@@ -275,7 +275,7 @@ class Space(Layout):
                     yield self._local(i, bits, number, action, self._cost("drifts"))
 
     def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> Reaction:
-        """Return the node's reaction to the last action; the others serve the error report."""
+        """Return the node's reaction to the last action; earlier ones are for error reports."""
         try:
             return self.behaviour.react(i, number, actions[-1], self.time(bits))
         except Raised as raised:

@@ -26,7 +26,7 @@ class Broken(NamedTuple):
 
 
 class _Group:
-    """Properties that are checked together, with their read mask and the masked worlds done."""
+    """Properties that are checked together, with their read mask and the values checked."""
 
     def __init__(self, properties: Iterable[Property]) -> None:
         self.members = list(properties)

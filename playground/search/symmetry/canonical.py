@@ -116,7 +116,7 @@ class Symmetry:
         return iter(())
 
     def stop_caching(self, node: int) -> None:
-        """Stop caching a node's steps; see `Space.improvise`."""
+        """Stop caching a node's steps; see `Space.stop_caching`."""
         self.space.stop_caching(node)
 
     def _other_orders(self) -> list[tuple[Pid, ...]]:
@@ -224,7 +224,7 @@ class Symmetry:
             reached = self.space.after(before, move)
             if self.canonical(reached) == after:
                 return move, reached
-        raise Mismatch("a step of the search can't be found again")
+        raise Mismatch("a step of the search cannot be reconstructed")
 
     def _order(self, world: int) -> tuple[Pid, ...] | None:
         """Return the members in canonical order, or None if they already are."""

@@ -1,4 +1,4 @@
-"""Detects interchangeable nodes. No user has vouched for them, so every transition is verified."""
+"""Detects interchangeable nodes. They are not user-declared, so every transition is verified."""
 
 from __future__ import annotations
 

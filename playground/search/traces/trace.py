@@ -43,7 +43,7 @@ def move_to(space: Space, before: int, after: int) -> Move:
     for move in space.moves(before):
         if space.after(before, move) == after:
             return move
-    raise Mismatch("a step of the search can't be found again")
+    raise Mismatch("a step of the search cannot be reconstructed")
 
 
 def actions_of(space: Space, moves: Sequence[Move]) -> tuple[Action, ...]:

@@ -71,7 +71,7 @@ class AutoRun(Part):
         return self._ticking is not None and self.play.opened.session.state is not self._idle
 
     def step(self) -> None:
-        """Take one step of the live schedule, or say why there is none."""
+        """Take one step of the live schedule, or report why none is possible."""
         if self._next() is not None:
             self.play.commands.act(c.RunCommand("live", 1))
         else:
@@ -81,7 +81,7 @@ class AutoRun(Part):
         self.play.notice(self.why_idle(), wrong=False)
 
     def why_idle(self) -> str:
-        """Say what the nodes are waiting for, and which key helps."""
+        """Describe what the nodes are waiting for, and which key provides it."""
         if self._script_is_next:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
         session = self.play.opened.session

@@ -195,7 +195,7 @@ class Commands(Part):
         return error.sentence
 
     def run_until(self, condition: str) -> str | None:
-        """Run until a condition holds. Return the error message if it is known quickly."""
+        """Run until a condition holds. Return an error message as `wait_for` does."""
         ahead = until.looking(self.play.opened.session, condition)
         looking = long_run.LongTask(f"until {condition}", until.MAX_STEPS, ahead)
         return self.wait_for(looking, lambda: self.do(looking.result) if looking.result else None)
@@ -209,7 +209,8 @@ class Commands(Part):
     def wait_for(self, work: LongTask[Any], then: Callable[[], str | None]) -> str | None:
         """Run a task and then `then`, with a progress dialog if the task is slow.
 
-        Return the error message if it is known quickly; a later error becomes a notification.
+        Return the message of an error raised before the dialog opens; show a later one as a
+        notification.
         """
         try:
             if long_run_screen.soon(work):

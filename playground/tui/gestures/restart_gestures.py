@@ -35,7 +35,7 @@ class Restarted(Message):
 
 
 class RestartGestures(Part):
-    """Neither action loses work: the old journal is kept unless the new one covers it."""
+    """The set-up and reload actions. The old journal is kept unless the new one covers it."""
 
     def action_setup(self) -> None:
         opened = self.play.opened

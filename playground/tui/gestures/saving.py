@@ -40,7 +40,7 @@ class Saving(Part):
         self.play.app.push_screen(FormScreen(lambda _: form, submit, {}, self._warning))
 
     def save(self, name: str) -> str | None:
-        """Save under this name; return the error, if it is known at once."""
+        """Save under this name; return the message of an immediate error, if any."""
         try:
             path = _target(name)
             if not self._needs_consent(path):

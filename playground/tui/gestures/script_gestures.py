@@ -53,7 +53,7 @@ class ScriptGestures(Part):
             if self.play.narrator.passed and self.play.narrator.withheld:  # free play has begun
                 self.play.auto.step()
             else:
-                self._reveal_narration()  # it says that this is the end
+                self._reveal_narration()  # the narration announces the end of the script
             return
         first = self.play.opened.session.state.step
         try:

@@ -38,21 +38,21 @@ PACE = 0.15
 
 
 class Watching:
-    """Takes the lecturer's actions away from a screen of a lecture."""
+    """A mixin that disables the lecturer's actions on a follower's lecture screen."""
 
     def follow(self, here: LecturePlace) -> bool:
         """Move to this place; return False if it needs another screen.  Raises BadInput."""
         return False
 
     def lead(self, *_: object) -> None:
-        """Followers have no followers."""
+        """Publish nothing, since a follower cannot be followed."""
 
     @property
     def ahead(self) -> bool:
         return False
 
     def action_forward(self) -> None:
-        """Only the lecturer moves on."""
+        """Do nothing, since only the lecturer may advance."""
 
     def execute(self, typed: str) -> str:
         return "only the lecturer can run commands"
@@ -66,7 +66,7 @@ class Watching:
 
 
 def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
-    """Take over what all lectures have: the question, the letters and the blank screen."""
+    """Copy the state common to all lectures: the question, letter size and blanking."""
     screen.narrator.adopt(here.told, Counter(dict(here.votes)))
     screen.set_class(here.look.blank, "-blank")
     if here.look.large != before.large:  # otherwise a follower's own choice stays
@@ -143,7 +143,7 @@ class WatchedPage(Watching, Page):
 
 
 class Audience(Screen[None]):
-    """Lies below the lecture, and says why there is none."""
+    """The screen below the lecture, which explains why no lecture is being shown."""
 
     def __init__(self) -> None:
         super().__init__(id="audience")

@@ -162,7 +162,7 @@ class Compare(QuizScreen, CommandScreen):
             set_height(top, narration_rows + differing if lanes else None)
         else:
             pane.styles.height = "100%"
-            if not self.has_class("-tall"):  # the lanes show the same, and need the room
+            if not self.has_class("-tall"):  # the lanes repeat this, and need the space
                 differing = min(differing, rows // 3)
             most = rows - max(rows * 2 // 5, LEAST_LANE)
             set_height(

@@ -34,7 +34,7 @@ LEAST = 3
 
 
 class ComparisonView(Presenter):
-    """Shows a comparison and never changes it."""
+    """A read-only lecture view of a comparison."""
 
     narrator: ComparisonNarrator
 
@@ -70,7 +70,7 @@ class ComparisonView(Presenter):
         self._fit(self.head(lanes.comparison.title, place, noted))
 
     def _fit(self, rest: int) -> None:
-        """Share these rows. Large letters get only those that the lanes do not need."""
+        """Allocate rows to the panes. Large letters get only rows that the lanes do not need."""
         columns = self.app.size.width
         table = verdict_table(self.side_by_side)
         least = min(LEAST * (len(table.rows) + 1), rest // 2)

@@ -41,7 +41,7 @@ class LectureLayout:
         self.with_nodes: bool | None = None  # None until the lecturer chooses
 
     def narrated(self, rest: int, text: NarrationText, large: bool, queue: bool) -> None:
-        """Share `rest` rows while the script narrates."""
+        """Allocate `rest` rows to the panes while the script's narration is shown."""
         narration, size = self._screen.query_one(Narration), self._screen.app.size
         # The panes are sized for plain letters, so that large ones take nothing from them.
         plain = narration.set_content(text, size, 0, False)

@@ -26,7 +26,7 @@ from playground.views.view import NodeViews, happened, node_view, property_rows,
 
 
 class LectureView(Presenter):
-    """Shows a session and never changes it."""
+    """A read-only lecture view of a session."""
 
     narrator: ScriptNarrator
 

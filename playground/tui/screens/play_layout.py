@@ -1,4 +1,4 @@
-"""Applies the plan of the play screen to its panes, and keeps the user's choice of pane."""
+"""Applies the play screen's layout to its panes, and keeps the user's choice of pane."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ class PlayLayout:
         self.show_alone(name if self.alone else "")
 
     def show_alone(self, name: str) -> None:
-        """Fill the screen with this pane, or with "" restore the others."""
+        """Maximise this pane; an empty name restores the other panes."""
         self.alone = name
         self.share()
 

@@ -15,7 +15,7 @@ MIN_TITLE = 16
 
 
 def cluster_title() -> str:
-    """Name the keys that act on the cluster; the footer has no room for them all."""
+    """Name the keys that act on the cluster; they do not all fit in the footer."""
     verbs = {
         "ask": "request",
         "crash": "crash",

@@ -131,7 +131,7 @@ class Presenter(Pacing, CommandScreen):
             await self._run(action)
 
     async def _run(self, action: str) -> None:
-        """Run an action of the lecture, or a borrowed one."""
+        """Run an action of the lecture, or one of the play screen that is listed in BORROWED."""
         if all(each.id != action for each in self.BORROWED):
             await self.run_action(action)
             return

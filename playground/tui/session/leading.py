@@ -20,7 +20,7 @@ def lead_page(part: CoursePlace) -> None:
 
 
 def lead_run(opened: OpenSession, narrator: Questions, since: int, look: Look = USUAL) -> None:
-    """Publish a single run.  Followers replay its journal, so it may leave the script at will."""
+    """Publish a single run.  Followers replay its journal, so it may diverge from the script."""
     script = opened.playback
     place = _asking(_place(opened.place, script.file.path if script else None), narrator)
     if script is not None:

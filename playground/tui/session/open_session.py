@@ -86,7 +86,7 @@ class OpenSession:
 
     @classmethod
     def set_up(cls, protocol: catalog.ProtocolFile, command: str) -> OpenSession:
-        """Start free play as `setup NAME=VALUE ...` says.  Raises BadInput."""
+        """Start free play with the arguments of `setup NAME=VALUE ...`.  Raises BadInput."""
         setup = setup_form.read_setup(command)
         playable_nodes(protocol, setup)
         return cls.free_play(protocol, setup)

@@ -111,7 +111,7 @@ class TutorialNarrator(ScriptNarrator):
         return max(super().longest(columns), *rows)
 
     def _instruction(self, exercise: Exercise) -> Line:
-        """Name the key for the exercise, or the way out if the run has made it impossible."""
+        """Name the key for the exercise, or how to continue if it has become impossible."""
         state, action = self._opened.session.state, exercise.action
         messages = (
             f for f in state.flights.values() if action != "deliver" or not why_not(state, f)

@@ -54,7 +54,7 @@ def _undotted(rows: Picture) -> Picture:
 
 
 def _above(rows: Picture, mark: str) -> Picture:
-    """Put a mark above a letter. A tall letter gives up its third row for it."""
+    """Put a mark above a letter. A tall letter's third row is removed to make space."""
     tall = "#" in rows[0] + rows[1]
     letter = (rows[0], rows[1], *rows[3:]) if tall else rows[1:]
     return _set([mark, *letter], max(len(mark), len(rows[0])))

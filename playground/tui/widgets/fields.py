@@ -1,4 +1,4 @@
-"""The rows of a node as lines of its pane."""
+"""Formats a node's fields as the lines of its pane."""
 
 from __future__ import annotations
 

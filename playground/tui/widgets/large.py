@@ -63,7 +63,7 @@ def pictures(font: Font = LARGE) -> dict[str, Picture]:
 @cache
 def picture(char: str, font: Font = LARGE) -> Picture:
     """Return the bitmap of a character, or () if it cannot be drawn large."""
-    if font is MEDIUM:  # it has no room for accents
+    if font is MEDIUM:  # this font is too small for accents
         return pictures(font).get(char.translate(ALIKE), ())
     return pictures().get(char) or made(char, pictures())
 

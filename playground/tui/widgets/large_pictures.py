@@ -45,7 +45,7 @@ def _enlarged(now: Drawing, then: Drawing, columns: int, height: int, hues: Hues
         return figure(now, then, columns, height * len(lines), large=True)
     if not isinstance(now, Table):
         return [part for lane in lines for part in _bars(lane, min(height, LARGE.rows), hues)]
-    if not now.rows or len(lines[-1]) < len(lines[0]):  # there is no room even for small ones
+    if not now.rows or len(lines[-1]) < len(lines[0]):  # not even small letters fit
         return lines
     grid = [[(text.strip(), tag) for text, tag in row] for row in lines]
     if height > LARGE.rows and (found := _table(grid, columns, height, hues)):

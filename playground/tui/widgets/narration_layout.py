@@ -75,7 +75,7 @@ def _plain(content: NarrationText, columns: int, measure: int) -> list[Block]:
 
 
 class _Setter(NamedTuple):
-    """Sets text between two margins.  A block is None if its font can't draw it."""
+    """Typesets text between two margins.  A block is None if its font can't draw it."""
 
     columns: int
     margin: int

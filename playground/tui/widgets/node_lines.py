@@ -1,4 +1,4 @@
-"""A node as lines: a pane with a frame, or a single line where rows are scarce."""
+"""Renders a node as a framed pane, or as a single line if there are too few rows."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ PANE_COLUMNS, LINE_COLUMNS = 24, 58
 """Columns that a node needs as a framed pane, and as a single line."""
 
 MIN_ROWS, USEFUL_ROWS, MAX_ROWS = 3, 5, 8
-"""Heights of a framed pane.  Below USEFUL_ROWS a single line for each node says more."""
+"""Heights of a framed pane.  Below USEFUL_ROWS, one line per node shows more."""
 
 _PLAIN = re.compile(r"[\w-]+", re.ASCII)
 """The node names that are valid in a widget id."""
@@ -145,7 +145,7 @@ class Nodes(Backdrop, can_focus=True):
             pane.display = not self.alone or index == self.selected
 
     def _arrangement(self, columns: int, most: int) -> tuple[list[list[NodePane]], list[int]]:
-        """Return rows of panes and their heights: framed if that leaves enough, else lines."""
+        """Return rows of panes and their heights: framed panes if they fit, else single lines."""
         rows, heights = self._framed(columns)
         while sum(heights) > most and max(heights) > USEFUL_ROWS:
             heights[heights.index(max(heights))] -= 1

@@ -193,7 +193,7 @@ def _waiting_last(keys: list[int], state: State) -> list[int]:
 
 
 def _gone_on(keys: list[int], before: State, now: State) -> list[int]:
-    """Update the sorted keys of the messages in flight from a neighbouring state."""
+    """Update the sorted keys of the messages in flight incrementally, from an adjacent state."""
     flights = now.flights
     if len(flights) < FEW or not 0 <= now.keys - before.keys <= len(flights) // 4:
         return sorted(flights)
