@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import logging
 import os
 from collections.abc import Iterator
@@ -12,10 +13,11 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 # A busy machine makes examples slow, which says nothing about the code.
-settings.register_profile("here", deadline=None, suppress_health_check=[HealthCheck.too_slow])
-# CI tries the same examples every time, so that a red run is red for everybody.
-settings.register_profile("ci", settings.get_profile("here"), derandomize=True)
-settings.load_profile("ci" if os.environ.get("CI") else "here")
+# The examples are the same in every run, so that a failure can be reproduced.
+settings.register_profile(
+    "seeded", deadline=None, suppress_health_check=[HealthCheck.too_slow], derandomize=True
+)
+settings.load_profile("seeded")
 
 # Else each subprocess of a test would compile the whole project again.
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
@@ -41,14 +43,20 @@ LONG_RUNS = (
     HERE / "tui/test_resume.py",
     HERE / "tui/test_search_gestures.py",
 )
-"""They do so much that to note each line makes them two or three times as long; other tests go
-through the same lines."""
+"""Coverage would make these tests two or three times as slow, and other tests cover their lines."""
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     for item in items:
         if any(item.path.is_relative_to(place) for place in LONG_RUNS):
             item.add_marker("no_cover")
+
+
+def pytest_collection_finish() -> None:
+    """Keep the garbage collector from rescanning ten thousand collected tests."""
+    gc.collect()
+    gc.freeze()
+    gc.set_threshold(200_000)
 
 
 @pytest.fixture(scope="module")  # idle workers poll, which would slow down all later tests

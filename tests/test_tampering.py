@@ -80,7 +80,7 @@ def test_an_exception_in_an_untampered_run_is_an_error(lines):
 def test_properties_and_pictures_say_that_they_cannot_read_a_state():
     run = played(FRAGILE, *POISON)
     assert run.verdicts() == {"atomic": "holds", "named": "violated"}
-    assert "cannot check" in run.state.broken[0].why
+    assert "cannot be checked" in run.state.broken[0].why
     assert "cannot be drawn" in as_json(run)[0]["note"]
 
 

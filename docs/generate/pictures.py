@@ -69,7 +69,7 @@ PICTURES = (
         SIZE,
         DUEL,
         ("Dueling leaders", "in flight", "what m7 would do", "narration · 4 of 11", "space-time",
-         "p1 > a1", "refuses: sends AcceptRefused", "chosen open", "agreement"),
+         "p1 > a1", "refuses: sends AcceptRefused", "is chosen: open", "Agreement"),
     ),
     Picture(
         "broken",
@@ -93,14 +93,14 @@ PICTURES = (
         "compare/cap_tour",
         SIZE,
         ("space",) * 6,
-        ("four ways through one partition", "available? cons", "side 1    ✗ no",
+        ("four stores in one partition", "available? cons", "side 1    ✗ no",
          "side 1    ✓ yes      ✗ no", "w1 Write B → ⊘ waits", "narration · 5 of 8",
-         "where they differ"),
+         "differences"),
     ),
 )  # fmt: skip
 
 
-async def set_height(picture: Picture) -> str:
+async def screenshot(picture: Picture) -> str:
     """Return a screenshot as self-contained SVG."""
     with TemporaryDirectory() as folder, opened(picture.scenario, Path(folder)) as app:
         app.animation_level = "none"
@@ -148,7 +148,7 @@ _COLUMN = 12.2
 
 def main() -> None:
     for picture in PICTURES:
-        svg = asyncio.run(set_height(picture))
+        svg = asyncio.run(screenshot(picture))
         picture.path.write_text(svg, encoding="utf-8")
 
 

@@ -12,6 +12,7 @@ GENERALS = ("synchronous/om", "--corrupt", "1", "--forgeries", "2")
 TWO_HOLDERS = ("--ask", "h1 Acquire", "--ask", "h2 Acquire", "--property", "LS.S1")
 
 
+@pytest.mark.slow
 def test_one_traitor_among_four_generals_can_do_nothing(cli: Cli) -> None:
     ran = cli("search", *GENERALS, "--json")
     assert ran.status == 0 and ran.json["complete"]
@@ -78,6 +79,7 @@ def test_where_no_time_passes_it_has_no_bound(cli: Cli) -> None:
         assert ran.status == 2 and "this model has no clocks" in ran.err
 
 
+@pytest.mark.slow
 def test_clocks_that_drift_break_a_lease_that_reckons_without_them(cli: Cli) -> None:
     slow = ("--set", "rho=1/2", "--set", "term=4", "--set", "retry=4", "--drifts", "1", "--json")
     bug = ("leases/lease_service", "--set", "bug=full_term", *TWO_HOLDERS, *slow)

@@ -8,7 +8,7 @@ import re
 import pytest
 
 from docs.generate import moving
-from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, take
+from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, screenshot
 from tests.tui.idle import be_patient, paint_on_demand
 
 each_picture = pytest.mark.parametrize("picture", PICTURES, ids=lambda picture: picture.name)
@@ -30,7 +30,10 @@ def keys(picture: list[str]) -> str:
 def test_a_picture_shows_what_the_text_around_it_says_and_the_keys_of_today(
     picture: Picture,
 ) -> None:
-    fresh, kept = rows(asyncio.run(take(picture))), rows(picture.path.read_text(encoding="utf-8"))
+    fresh, kept = (
+        rows(asyncio.run(screenshot(picture))),
+        rows(picture.path.read_text(encoding="utf-8")),
+    )
     for text in picture.shows:
         assert text in "\n".join(fresh), "the script leads to another moment"
         assert text in "\n".join(kept), "run make docs"

@@ -12,8 +12,6 @@ PAGE = forgeries.FILE.read_text(encoding="utf-8")
 QUICK = [
     "broadcast/reliable_broadcast",
     "byzantine/bft_vote",
-    "byzantine/hotstuff",
-    "byzantine/pbft",
     "commit/two_phase_commit",
     "consensus/paxos",
     "coordination/ricart_agrawala",
@@ -21,7 +19,7 @@ QUICK = [
     "replication/multi_paxos",
     "synchronous/om",
 ]
-"""These take a second and a half together."""
+"""The protocols with quick searches. The slow test below covers all of them."""
 
 
 @pytest.mark.parametrize("protocol", QUICK)
@@ -39,6 +37,7 @@ def test_every_protocol_is_on_the_page() -> None:
     assert [row.split(" | ")[0].removeprefix("| ") for row in forgeries.known()] == names()
 
 
+@pytest.mark.slow
 def test_macs_and_signatures_stop_every_external_attacker() -> None:
     """Therefore the page needs a column only for traitors."""
     for auth in ("mac", "sig"):

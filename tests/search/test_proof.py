@@ -159,7 +159,7 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
     [
         ("om --set n=3", "violation"),
         ("om --set n=4", "complete"),
-        ("om --set n=5", "complete"),
+        slow_unless(False, "om --set n=5", "complete"),
         ("sm --set n=3", "complete"),
         ("sm --set n=4", "complete"),
     ],

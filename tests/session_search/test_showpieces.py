@@ -232,6 +232,7 @@ def test_a_showpiece_that_is_there_goes_by_nothing() -> None:
     assert (found.trace, said.head) == ((), "This already holds: inversion.")
 
 
+@pytest.mark.slow
 def test_a_waypoint_that_is_not_found_quickly_is_skipped() -> None:
     alone = set_up("leases/fencing", {"clients": 1})
     found = shown(alone, "fenced")

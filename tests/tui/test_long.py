@@ -174,6 +174,7 @@ async def test_a_condition_that_never_holds_is_searched_for_in_slices() -> None:
         assert (d.where, d.step, d.log()) == ("Play", 2, ["ask c Begin", "crash p3"])
 
 
+@pytest.mark.slow
 def test_a_long_session_is_saved_in_parts(tmp_path: Path) -> None:
     @on_screen
     async def save() -> None:
@@ -203,6 +204,7 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
         assert "copied: 1000 lines" in d.notices()
 
 
+@pytest.mark.slow
 @on_screen
 async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
     session = Session(load(str(ROOT / "benchmarks/gossip.py")), {"n": 7, "each": 143, "times": 10})
