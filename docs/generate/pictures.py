@@ -69,7 +69,7 @@ PICTURES = (
         SIZE,
         DUEL,
         ("Dueling leaders", "in flight", "what m7 would do", "narration · 4 of 11", "space-time",
-         "p1 > a1", "refuses: sends AcceptRefused", "is chosen: open", "Agreement"),
+         "p1 > a1", "refuses: sends AcceptRefused", "chosen: open", "Agreement"),
     ),
     Picture(
         "broken",

@@ -335,7 +335,7 @@ def ballots_never_fall(before: System, after: System) -> Verdict:
     return True
 
 
-@always("OF.S5", sees=[imposed, accepted], label="A chosen value persists")
+@always("OF.S5", sees=[imposed, accepted], label="Chosen value persists")
 def chosen_stays(system: System) -> Verdict:
     """When a majority has accepted one ballot's value, all later ballots impose that value."""
     said = {(m.ballot, m.value) for _, m in system.seen(imposed)}
@@ -370,7 +370,7 @@ def split_votes(system: System) -> Verdict:
     return len({p.estimate for p in system.up(Process) if p.estimate is not None}) > 1
 
 
-@eventually(sees=[accepted], label="A value is chosen")
+@eventually(sees=[accepted], label="Value chosen")
 def chosen(system: System) -> Verdict:
     """A majority has accepted the value of one ballot, so no other value can be decided."""
     return bool(_chosen(system))

@@ -91,7 +91,7 @@ SCENES = {
     "diagram": Scene(DUEL, STARTED, last=("3",), sizes=SMALL),
     "forge": Scene(DUEL, STARTED, last=("f",), sizes=MIDDLE),
     "console": Scene("synchronous/om", (), last=("C", "right"), sizes=(*SMALL, *MIDDLE)),
-    "lecture": Scene(DUEL, STARTED, last=("L", "space", "n", "1")),
+    "lecture": Scene(DUEL, STARTED[:2], last=("L", "space")),
     "broken": Scene(DUEL, BROKEN, "is violated", sizes=(*SMALL, *MIDDLE)),
     "causes": Scene(DUEL, BROKEN, "is violated", last=("3", "M", *("up",) * 8), sizes=MIDDLE),
     "history": Scene(DUEL, BRANCHED, last=("T", "down"), sizes=MIDDLE),

@@ -322,7 +322,7 @@ async def test_slow_verdicts_appear_automatically() -> None:
     async with playing() as d:
         while d.play.opened.scripted:
             d.play.action_next()
-        await d.until(lambda: "↻ A value is chosen: livelock" in d.text())
+        await d.until(lambda: "↻ Value chosen: livelock" in d.text())
 
 
 @on_screen
