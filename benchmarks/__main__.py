@@ -40,7 +40,7 @@ def main() -> int:
         "--scale", type=float, default=1.0, help="workload size; 1 is a million steps"
     )
     wanted = parser.parse_args()
-    print("CPU time, except for programs. Each baseline is measured in the same run.\n")
+    print("CPU time. Each figure is compared with a baseline measured in the same run.\n")
     print(HEADING)
     missed = 0
     for name, benchmark in BENCHMARKS.items():

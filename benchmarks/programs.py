@@ -1,16 +1,20 @@
-"""Real programs as nodes.  These figures are wall time, because they span several processes."""
+"""Real programs as nodes.  CPU time includes that of their processes."""
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
 from functools import partial
 from statistics import median
-from time import perf_counter
+from time import process_time
+
+import psutil
 
 from benchmarks.measure import ROOT, Figure
 from playground.catalog.program_file import ProgramFile
+from playground.programs.history import stop_all
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.transitions import MessageAction
@@ -22,15 +26,19 @@ REQUEST = b'{"src":"c0","dest":"n0","body":{"type":"echo","echo":"hello","msg_id
 
 
 def figures(scale: float) -> Iterator[Figure]:
-    yield _delivery(max(int(1_000 * scale), 50))
+    yield _delivery(max(int(1_500 * scale), 500))
     yield _undo()
     yield from _bug_hunt()
 
 
 def _seconds(work: Callable[[], object]) -> float:
-    began = perf_counter()
+    began = process_time()
     work()
-    return perf_counter() - began
+    return process_time() - began
+
+
+def _child_seconds() -> dict[int, float]:
+    return {child.pid: sum(child.cpu_times()[:2]) for child in psutil.Process().children()}
 
 
 def _delivery_seconds(session: Session) -> float:
@@ -54,13 +62,18 @@ def _delivery(count: int) -> Figure:
             bare.stdout.readline()
 
         program.say("ask c0 echo echo=hello")
+        round_trip()
+        before = _child_seconds()
         for _ in range(count):
+            program.say("duplicate *")  # a new input each time, as the node's history has grown
             ours.append(_delivery_seconds(program))
             pipes.append(_seconds(round_trip))
             steps.append(_delivery_seconds(model))
-            program.say("drop *")
-            program.say("replay m1")  # a new input, because the node's history has grown
-    measured, trip, step = (1e6 * median(each) for each in (ours, pipes, steps))
+            program.say("drop echo_ok *")
+        # The clocks of other processes are too coarse for a median.
+        means = {pid: (now - before[pid]) / count for pid, now in _child_seconds().items()}
+    trip = 1e6 * (median(pipes) + means.pop(bare.pid))
+    measured, step = 1e6 * (median(ours) + sum(means.values())), 1e6 * median(steps)
     baseline = f"{trip:.0f} + {step:.0f} us"
     return Figure(
         "delivery to a program", f"{measured:.0f} us", baseline, measured / (trip + step), 3
@@ -85,11 +98,13 @@ def _bug_hunt() -> Iterator[Figure]:
     """The worst of several seeds."""
     times, lengths = [], []
     for seed in range(5):
-        began = perf_counter()
+        stop_all()
+        began = sum(os.times()[:4])
         protocol = load(f"node:broadcast:{EXAMPLES / 'broadcast_no_retry.py'}")
         found = fuzz(protocol, seconds=60, seed=seed).violation
         assert found is not None, "the fuzzer missed the bug"
-        times.append(perf_counter() - began)
+        stop_all()  # a child's time counts once it has ended
+        times.append(sum(os.times()[:4]) - began)
         lengths.append(found.session.state.step)
     yield Figure("lost broadcast, found and shrunk", f"{max(times):.1f} s", "", max(times), 10, "s")
     yield Figure("steps of its counterexample", str(max(lengths)), "", max(lengths), 15, "")

@@ -28,7 +28,7 @@ class _Policy:
     paths: set[Path] = field(default_factory=set)
     everything: bool = False
     ask: Callable[[Path], bool] | None = None
-    advice: str = f"if you trust it, run the command again with {FLAG}"
+    advice: str = "programs cannot be started from here"
 
 
 _policies = [_Policy()]

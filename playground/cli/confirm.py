@@ -27,7 +27,7 @@ def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
         return consent.policy(advice=f"{never}, but play and fuzz do")
     if os.environ.get("TEXTUAL_DRIVER", "").endswith(":WebDriver"):
         return consent.policy(advice="a session in a browser never starts one")
-    return consent.policy(flagged, _ask)
+    return consent.policy(flagged, _ask, f"if you trust it, add {consent.FLAG}")
 
 
 def _ask(path: Path) -> bool:

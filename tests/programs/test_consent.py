@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 import sys
 from pathlib import Path
@@ -14,6 +15,7 @@ from playground.catalog import catalog
 from playground.journal.journal import Journal, resume
 from playground.text.errors import BadInput
 from playground.tui.screens.menu_preview import first_screen
+from playground.web.server import child
 from tests.cli.conftest import Cli, environment
 from tests.programs.conftest import echo_program, opened
 
@@ -95,6 +97,16 @@ def test_a_visitor_of_serve_cannot_consent(cli: Cli, monkeypatch: pytest.MonkeyP
     assert not STARTED.exists()
 
 
+def test_the_process_of_a_visitor_refuses_a_listed_scenario() -> None:
+    arrival = {"width": 80, "height": 24, "link": "?open=run.toml"}
+    start = {"arrival": arrival, "listed": ["run.toml"], "files": ["run.toml", "node.py"]}
+    command, pipe = [sys.executable, "-c", child.COMMAND, *sys.path], subprocess.PIPE
+    with subprocess.Popen(command, stdin=pipe, stdout=pipe, text=True) as visitor:
+        print(json.dumps(["visitor", start]), file=visitor.stdin, flush=True)
+        assert any("refusing" in line for line in visitor.stdout)
+    assert not STARTED.exists()
+
+
 def test_a_journal_and_a_menu_preview_start_nothing() -> None:
     with consent.policy():
         session = opened(Path("node.py").resolve(), nodes=1)
@@ -118,15 +130,15 @@ def test_consent_covers_only_the_named_program() -> None:
 
 @pytest.mark.parametrize(("answer", "status"), [("", 2), ("y", 0)])
 def test_a_terminal_asks_first(answer: str, status: int) -> None:
-    child = pexpect.spawn(
+    terminal = pexpect.spawn(
         sys.executable, ["-m", "playground", "play", "run.toml"], env=environment(), timeout=120
     )
-    child.expect(r"start the program \S*node\.py.*\[y/N\]")
+    terminal.expect(r"start the program \S*node\.py.*\[y/N\]")
     assert not STARTED.exists()
-    child.sendline(answer)
-    child.expect(pexpect.EOF)
-    child.close()
-    assert (child.exitstatus, STARTED.exists()) == (status, not status)
+    terminal.sendline(answer)
+    terminal.expect(pexpect.EOF)
+    terminal.close()
+    assert (terminal.exitstatus, STARTED.exists()) == (status, not status)
 
 
 def test_other_commands_do_not_import_the_package() -> None:
