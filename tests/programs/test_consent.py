@@ -97,13 +97,15 @@ def test_a_visitor_of_serve_cannot_consent(cli: Cli, monkeypatch: pytest.MonkeyP
     assert not STARTED.exists()
 
 
+@pytest.mark.slow
 def test_the_process_of_a_visitor_refuses_a_listed_scenario() -> None:
     arrival = {"width": 80, "height": 24, "link": "?open=run.toml"}
     start = {"arrival": arrival, "listed": ["run.toml"], "files": ["run.toml", "node.py"]}
     command, pipe = [sys.executable, "-c", child.COMMAND, *sys.path], subprocess.PIPE
     with subprocess.Popen(command, stdin=pipe, stdout=pipe, text=True) as visitor:
         print(json.dumps(["visitor", start]), file=visitor.stdin, flush=True)
-        assert any("refusing" in line for line in visitor.stdout)
+        place = next(value for kind, value in map(json.loads, visitor.stdout) if kind == "place")
+    assert place["link"] == ""  # the menu
     assert not STARTED.exists()
 
 
