@@ -127,7 +127,9 @@ _sort_keys = dict[int, tuple[object, str]]()
 
 
 def _sort_key(item: object) -> str:
-    """Return the item's text. Growing sets are sorted repeatedly, so texts are cached, by identity
+    """Return the item's text as its sort key.
+
+    Growing sets are sorted repeatedly, so the text is cached. The cache is keyed by identity,
     because 1 and True are equal but print differently.
     """
     known = _sort_keys.get(id(item))

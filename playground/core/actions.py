@@ -95,7 +95,9 @@ class SetClock(Record):
 
 
 class Corrupt(Record):
-    """Give the adversary a node's keys, and optionally run a strategy: a subclass of its role."""
+    """Make a node Byzantine: the adversary gets its keys. If `strategy`, a subclass of the node's
+    role, is given, the node runs that class's handlers from now on.
+    """
 
     pid: Pid
     strategy: type[Role] | None = None

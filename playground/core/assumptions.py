@@ -132,8 +132,10 @@ def _count(number: int, what: str) -> str:
 
 
 def _is_late(world: World, envelope: Envelope) -> bool:
-    """Return whether an envelope is late at the end of a round. A Byzantine node's is not, because
-    the node could have sent it in the next round.
+    """Return whether an envelope that is still in flight at the end of a round violates synchrony.
+
+    It does not if its receiver is down, or if its sender is Byzantine and so could have sent it in
+    the next round.
     """
     return envelope.dst not in world.down and envelope.src not in world.corrupt
 

@@ -47,7 +47,9 @@ def require_decided(world: World, *pids: Pid) -> None:
 
 
 def chosen(world: World, pid: Pid, option: Timer) -> World:
-    """Remove the choice that `option` resolves, without running its handler."""
+    """Return the world after a node has picked `option`: all options of that choice are removed.
+    The option's handler is not run.
+    """
     gone, time = pending_at(option.path, pid, world.timers), world.time
     for timer in gone:
         time = time and time.unset(*timer)

@@ -30,8 +30,8 @@ def enabled(world: World) -> Iterator[Action]:
 
 
 def may_fire(world: WorldView, pid: Pid, timer: Timer) -> bool:
-    """Return whether a timer can fire: it must be due if the model is timed, and must be an option
-    if the node has a pending choice.
+    """Return whether a timer can fire now. In a timed model it must be due. While the node has a
+    pending nondeterministic choice, only the options of that choice can fire.
     """
     if pid in world.choosing and not isinstance(timer.bare, Choice):
         return False

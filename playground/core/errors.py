@@ -27,7 +27,11 @@ class HandlerFailed(CannotStep):
 
 
 class Discarded(Record):
-    """A handler failure in a tampered run, which is recorded instead of raising HandlerFailed."""
+    """A record of a handler that raised after a message was forged or edited.
+
+    Protocols need not handle such input, so the step records the failure instead of raising
+    HandlerFailed.
+    """
 
     pid: Pid
     event: Event | None  # None for a recovery

@@ -25,11 +25,15 @@ from playground.protocol.events import (
 from playground.protocol.observations import NodeStep, Observation
 
 MAX_LOCAL_STEPS = 1_000
-"""The number of messages to itself in one step beyond which a node is taken to loop forever."""
+"""The maximum number of messages that a node may send to itself in one step. Beyond it, the node is
+assumed to be in an infinite loop.
+"""
 
 
 def ignores(node: Role, envelope: Envelope, observed: Iterable[Observation[Any]]) -> bool:
-    """Return whether the message certainly affects neither an untimed node nor any observation."""
+    """Return whether delivering the envelope would have no effect: the node's state stays the same,
+    it sends and outputs nothing, and no observation records it. Applies to nodes without a clock.
+    """
     message = envelope.message
     call = call_for(node, message, envelope.src, path=envelope.path)
     if call is None:

@@ -110,8 +110,9 @@ def _below(
 def _within(
     node: Role, place: Path, call: LayerCall, clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """Run a call in a lower layer, starting the layer first if it is new. The effects are returned
-    as the role above sees them.
+    """Run a handler call in the sublayer at `place`, starting that layer first if it is new.
+
+    Return the updated node, and the layer's effects translated by `_lifted`.
     """
     layer = part_of(node, place)
     begun: list[Effect] = []
@@ -124,8 +125,10 @@ def _within(
 def _settled(
     node: Role, effects: Iterable[Effect], clock: Instant | None
 ) -> tuple[Role, list[Effect]]:
-    """Execute the requests and indications between this role and the layers directly below it.
-    Those with dotted names were already executed further down.
+    """Process the effects that pass between a role and its direct sublayers: run the handlers for
+    requests going down and for outputs coming up. Return the new node and all effects.
+
+    Effects with a dotted layer name belong to deeper layers, which have already processed them.
     """
     done: list[Effect] = []
     todo = deque(effects)
@@ -166,7 +169,11 @@ def _output_handler(node: Role, indication: Indicate) -> LayerCall | None:
 
 
 def _carried(node: Role, indication: Indicate) -> tuple[Pid, Message, Path] | None:
-    """Return (sender, message, path) if a transport is delivering a message to a layer above it."""
+    """Unwrap the message in a transport layer's `Arrived` output.
+
+    Return (sender, message, path of the receiving layer), or None if the output is not a message
+    for a layer that uses this transport.
+    """
     above = [name for name, transport in node._over.items() if transport == indication.layer]
     match indication.output:
         case Arrived(src, Parcel(path, message)) if above:

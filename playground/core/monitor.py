@@ -19,7 +19,7 @@ Verdicts = list[tuple[Property, Verdict]]
 
 
 class _Clocks(Role):
-    """A pseudo role in the read set of a property that reads clocks."""
+    """A marker class that is added to a property's read set when the property reads a clock."""
 
 
 class Change(Record):
@@ -99,8 +99,10 @@ class _Watch:
 
 
 class _Nodes(Sequence[R]):
-    """The nodes of a role. Accessing an element adds the role to the read set. Taking the length
-    does not, because it changes only in steps after which every property is checked.
+    """The nodes of a role, as a sequence that records that a property has read that role.
+
+    Only access to an element is recorded. The length changes only in steps after which every
+    property is checked anyway.
     """
 
     __slots__ = ("_nodes", "_read", "_role")

@@ -18,7 +18,9 @@ def client(pid: Pid, first: Input, *then: Input) -> Ask:
 
 
 def asked(world: World, ask: Ask) -> World:
-    """Update the client's program for this input, without running the handler."""
+    """Return the world with the client's queue of remaining inputs updated for `ask`. The input's
+    handler is not run.
+    """
     if not (ask.then or ask.pid in world.programs):
         return world
     program = Program(ask.then) if ask.then else world.programs[ask.pid]
@@ -31,7 +33,9 @@ def asked(world: World, ask: Ask) -> World:
 
 
 def answered(world: World, pid: Pid, steps: Iterable[NodeStep]) -> Map[Pid, Program]:
-    """Return the programs after a node's steps, which may have answered its pending input."""
+    """Return the clients' programs, with that of `pid` no longer waiting if one of `steps` answered
+    its pending input.
+    """
     program = world.programs.get(pid)
     if program is None or not program.busy or not any(map(_answers, steps)):
         return world.programs

@@ -76,7 +76,9 @@ def shifted(world: World, period: int) -> tuple[Any, ...]:
 
 
 def overtaking(before: World, after: World) -> bool:
-    """Return whether a ballot has gained on the next higher one. The ranks must be equal."""
+    """Return whether the gap between two adjacent ballot numbers is smaller in `after` than in
+    `before`. Both worlds must contain equally many distinct ballot numbers.
+    """
     pairs = zip(pairwise(_in_use(before)), pairwise(_in_use(after)), strict=True)
     return any(high - low > above - below for (low, high), (below, above) in pairs)
 

@@ -318,7 +318,9 @@ def _apply(world: World, pid: Pid, after: Role, node_steps: list[NodeStep]) -> S
 
 
 def _signed(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
-    """Return the signatures that these steps sent, both inside messages and on them."""
+    """Return the signatures and MACs that these steps sent, which the adversary can now copy. They
+    include those in message fields and those on whole signed messages.
+    """
     sends = [(h.pid, m) for h in node_steps for e in h.effects if (m := said(e)) is not None]
     different = {id(message): message for _, message in sends}.values()  # one for all receivers
     inside = {s for message in different for s in needed(message, auth, frozenset())}
@@ -383,7 +385,9 @@ def _cut(world: World, links: frozenset[tuple[Pid, Pid]]) -> Step:
 
 
 def _inject(world: World, wanted: Envelope) -> Step:
-    """Put a forgery in flight.  It marks the run as tampered, unless its tag is invalid."""
+    """Put a forged envelope in flight. The run is marked as tampered, unless the forgery fails
+    authentication.
+    """
     forgery = as_forged(world, wanted)
     return _put(replace(world, tampered=world.tampered or forgery.genuine), forgery)
 

@@ -253,7 +253,9 @@ class _Drawing:
         return 0
 
     def _free(self, begin: Point, end: Point, bend: float, label: str, anchor: str) -> Point:
-        """Place a label near the arrow's head, or further back if that spot is taken."""
+        """Reserve and return a position for an arrow's label: near the arrowhead, or further back
+        along the arrow if it would overlap something there.
+        """
         size = width(label) * LETTER
         places = [_between(begin, end, 0.88 - back * 0.06, bend) for back in range(8)]
         spots = [

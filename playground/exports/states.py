@@ -44,7 +44,9 @@ class Fields(dict[str, Any]):
 
 
 def _named(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
-    """Yield the parts under valid identifiers that avoid the names in `taken`."""
+    """Yield the items of `parts` with each name converted to a valid TLA+ identifier that is not in
+    `taken`.
+    """
     names = identifiers(parts, lambda name: name in taken or _RESERVED.fullmatch(name))
     return ((names[name], value) for name, value in parts.items())
 

@@ -71,8 +71,9 @@ def causal(
 
 
 def _likely(order: _CausalOrder, read: int, writes: list[int | None]) -> list[int | None]:
-    """Sort candidate writes so that the likeliest is last: the latest one invoked before the read
-    returned.
+    """Sort the writes that a read may have read from, with the most likely one last.
+
+    The most likely is the latest write that was invoked before the read returned.
     """
     end = order.ops[read].responded or 0
     called = {w: -1 if w is None else order.ops[w].invoked for w in writes}
@@ -256,13 +257,17 @@ def _own_reads(order: _CausalOrder, before: list[int], read: int) -> Iterator[in
 
 
 def _writes_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
-    """Yield the writes that precede, in program order, a write that the process has read."""
+    """Yield the writes that "monotonic writes" requires a read to reflect: for each write that the
+    process has seen, the earlier writes of the same writer.
+    """
     for seen in _own_reads(order, before, read):
         yield from (i for i in _earlier(order, seen) if not is_read(order.ops[i]))
 
 
 def _reads_before(order: _CausalOrder, before: list[int], read: int) -> Iterator[int]:
-    """Yield the writes that a writer had read before a write that the process has read."""
+    """Yield the writes that "writes follow reads" requires a read to reflect: for each write that
+    the process has seen, the writes that its writer had read earlier.
+    """
     for seen in _own_reads(order, before, read):
         reads = (i for i in _earlier(order, seen) if is_read(order.ops[i]))
         yield from (source for i in reads if (source := order.sources.get(i)) is not None)

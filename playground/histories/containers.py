@@ -17,7 +17,7 @@ from playground.values import Map
 
 
 class _Bits:
-    """An encoding of sets as bit masks, which need 1/250 of the memory."""
+    """An encoding of sets as integer bit masks, which are about 250 times smaller."""
 
     def __init__(self) -> None:
         self._numbers: dict[Hashable, int] = {}
@@ -69,7 +69,9 @@ class GrowingSet(Sequential[int]):
         return self.bits.elements(state)
 
     def outlook(self, history: History) -> Lookahead:
-        """Prune by reads: an element that a read lacks was added after that read."""
+        """Return pruning rules for the search: an element that is missing from a read's result must
+        be added after that read.
+        """
         first = {op.value: op.invoked for op in reversed(_effective(history, "add"))}
         reads = sorted(_answered(history, "read"), key=lambda op: -op.invoked)
         there = self.value(self.initial)
@@ -115,7 +117,9 @@ class Counter(Sequential[int]):
         return call.f == "read" or call.value == 0
 
     def outlook(self, history: History) -> Lookahead:
-        """Prune by reads: if the counter only grows, a read of a smaller sum came earlier."""
+        """Return pruning rules for the search: if the counter only grows, it must not exceed a
+        read's result before that read.
+        """
         if any(
             op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
         ):
@@ -153,7 +157,9 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
         return call.f == "dequeue" and result is None
 
     def outlook(self, history: History) -> Lookahead:
-        """Prune by dequeues: a unique value that was dequeued earlier was enqueued earlier."""
+        """Return pruning rules for the search: unique values must be enqueued in the order in which
+        they were dequeued.
+        """
         came = Counted([*self.initial, *(op.value for op in _effective(history, "enqueue"))])
         went = [op for op in _answered(history, "dequeue") if op.result is not None]
         earlier = _predecessors([op for op in went if came[op.result] == 1])
@@ -167,7 +173,9 @@ class FifoQueue(Sequential[tuple[Hashable, ...]]):
 
 
 def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
-    """Map each value to the last-invoked dequeue that ended before the value's own began."""
+    """Map each dequeued value to the preceding dequeue: of those that ended before the value's own
+    dequeue began, the one that was invoked last.
+    """
     ended = sorted(dequeues, key=lambda op: op.responded or 0)
     found: dict[Hashable, Operation] = {}
     latest, i = None, 0
@@ -207,7 +215,11 @@ class UnorderedQueue(Sequential[Map[Hashable, int]]):
         return call.f == "dequeue" and call.value is None
 
     def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
-        """Split the history by element, unless a strict check for emptiness involves them all."""
+        """Split the history into one subhistory per element.
+
+        In strict mode, a dequeue that found the bag empty depends on all elements, so a history
+        with such a dequeue stays whole.
+        """
         blank = [op for op in history if self.pure(op.call, op.result) and op.outcome != "fail"]
         if self.strict and any(op.outcome == "ok" for op in blank):
             if any(op.outcome != "ok" for op in blank):

@@ -54,7 +54,7 @@ MAX_BYTES = 1_000_000_000
 """The limit, in bytes, on the stored states of the object."""
 
 POLL_EFFORT = 20_000
-"""The effort between two checks of the deadline; a few milliseconds."""
+"""The number of operations examined between two checks of the deadline (a few milliseconds)."""
 
 
 class Kind(NamedTuple):
@@ -230,7 +230,7 @@ class Frontier:
 
     @property
     def least(self) -> int:
-        """The effort of a search that never backtracks."""
+        """The number of operations that a search examines if it never backtracks."""
         return sum(2 + len(stage.changers) + len(self.indeterminate) for stage in self.stages)
 
     def search(self, most: int | None = None) -> Ordering:
@@ -382,7 +382,9 @@ class Frontier:
 
 
 class _Row:
-    """Pending operations in order of response. Stages share the tuple while it is unchanged."""
+    """A list of pending operations, sorted by response time. Its tuple form is cached, so that
+    consecutive stages can share it.
+    """
 
     def __init__(self) -> None:
         self._open: list[Pending] = []
@@ -410,7 +412,9 @@ def _due(one: Pending) -> int:
 
 
 def _rows(one: Pending, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
-    """Yield the rows (read-only, hidden, state-changing) that the operation belongs to."""
+    """Yield the lists that a pending operation belongs in: either the read-only or the
+    state-changing operations, and also the hidden ones if its effect is never observed.
+    """
     pures, hidden, changers = rows
     yield pures if one.pure else changers
     if one.hidden:
@@ -427,7 +431,9 @@ def unwound(path: Path) -> list[Operation]:
 
 
 def _all(some: Iterable[Pending], done: int, path: Path) -> tuple[int, Path]:
-    """Linearize those of the operations that are not linearized yet."""
+    """Append each operation of `some` that is not in the bit set `done` to the linearization
+    `path`. Return the new bit set and path.
+    """
     for one in some:
         if not done & one.bit:
             done, path = done | one.bit, (path, one.op)
@@ -440,7 +446,11 @@ def _idle(obj: Sequential[Any], op: Operation) -> bool:
 
 
 def _dominated(spent: list[int], now: int) -> bool:
-    """Return whether a visit with a subset of `now` dominates this one; if not, record it."""
+    """Return whether an earlier visit to a configuration makes the current visit redundant.
+
+    `now` is the bit set of the operations of unknown outcome that this visit has used, and `spent`
+    lists those of earlier visits. If none is a subset of `now`, `now` is added to the list.
+    """
     if any(less & ~now == 0 for less in spent):
         return True
     spent[:] = [more for more in spent if now & ~more]

@@ -158,8 +158,8 @@ def _shortest(
 def _without_outlook(
     history: History, obj: Sequential[Any], deadline: float | None
 ) -> Ordering | None:
-    """Search without lookahead, which usually gets exactly as far as the history is linearizable.
-    Return None if that takes too long.
+    """Search without lookahead pruning, to locate a violation: such a search usually fails exactly
+    at the first response that cannot be linearized. Return None if it exceeds its effort limit.
     """
     plain = Frontier(history, obj, deadline, Lookahead())
     try:

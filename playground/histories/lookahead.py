@@ -61,11 +61,15 @@ def of_values(history: History, initial: Hashable) -> Lookahead:
     shown = frozenset(compared | last.keys())
 
     def hidden(call: Invocation) -> bool:
-        """A compare-and-set that fails may depend on any write, so then none is hidden."""
+        """Return whether the call writes a value that is never observed. This is always false in a
+        history with a compare-and-set, whose failure may depend on any write.
+        """
         return call.f == "write" and call.value not in shown and not compared
 
     def rules_out(state: Any, call: Invocation, after: Any) -> int:
-        """A value that only one operation can have written must persist until it is read."""
+        """Return the position of the last read that this step makes impossible, or NEVER. A value
+        that is written only once cannot be read after it has been overwritten.
+        """
         return last.get(state, NEVER) if state != after and written[state] == 1 else NEVER
 
     return Lookahead(shown.__contains__, hidden, rules_out, min(unexplained, default=NEVER))
@@ -90,7 +94,10 @@ def _answered(history: History, f: str) -> Iterator[Operation]:
 
 
 class ReadResult(NamedTuple):
-    """A string that was read, with its last read's invocation and the pieces it consists of."""
+    """A string that a read returned, split into the written values that it consists of.
+
+    `called` is the position at which the last read of this string was invoked.
+    """
 
     called: int
     text: str
@@ -134,7 +141,9 @@ def of_texts(history: History, initial: Hashable) -> Lookahead:
 def _growth(
     written: Counter[str], begin: str, answers: list[ReadResult]
 ) -> Callable[[Any, Invocation, Any], int]:
-    """Build `rules_out` from the reads, which reveal the order of appends with distinct values."""
+    """Build the `Lookahead.rules_out` function for a string. If the appended values are distinct,
+    the results of reads reveal the order in which they were appended.
+    """
     written[begin] += 1
     parts: dict[str, list[ReadResult]] = defaultdict(list)
     for answer in answers:

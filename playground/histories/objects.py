@@ -38,7 +38,7 @@ class Sequential(Generic[S]):
     calls: ClassVar[tuple[str, ...]]
     verb: ClassVar[str] = "hold"
     put: ClassVar[str] = "written"
-    """The past participle that describes adding a value, for messages."""
+    """The verb that explanations use for storing a value, such as "written" or "enqueued"."""
 
     def apply(self, state: S, call: Invocation) -> tuple[S, Any]:
         """Return the next state and the result, which is None for a call that returns nothing."""
@@ -73,7 +73,7 @@ class Sequential(Generic[S]):
         return state
 
     def words(self, state: S) -> str:
-        """Describe a state, in words that follow `verb`."""
+        """Format a state for the end of a sentence such as "the register could only hold 2"."""
         return format_value(self.value(state))
 
     def unknown_call(self, call: Invocation) -> BadHistory:

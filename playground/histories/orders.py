@@ -105,7 +105,9 @@ def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Bud
 def _culprit(
     chains: Sequence[Chain], obj: Sequential[Any], budget: Budget
 ) -> tuple[Operation, ...]:
-    """Return the last operation whose result alone prevents an order, if one is found in time."""
+    """Find the operation to blame for a violation: the latest one such that a valid order exists if
+    its result is ignored. Return it in a tuple, or () if none is found within the budget.
+    """
     answers = [op for chain in chains for op in chain if op.result is not UNKNOWN]
     for culprit in sorted(answers, key=lambda op: -op.invoked):
         without = [

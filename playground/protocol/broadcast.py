@@ -52,10 +52,12 @@ label_as(Delivered, "{m} · from {sender}")
 
 
 class Broadcaster(Role):
-    """A process that reports to the layers above it whether its broadcast is uniform."""
+    """A broadcast process. Layers above it can ask whether it guarantees uniform agreement."""
 
     def is_uniform(self) -> bool:
-        """Return whether the others must deliver what this process delivers, even if it crashes."""
+        """Return whether this broadcast guarantees uniform agreement: if a process delivers a
+        message, every correct process delivers it, even if the first one crashes.
+        """
         return False
 
 

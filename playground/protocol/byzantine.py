@@ -73,7 +73,9 @@ def validity(system: System) -> Verdict:
 
 
 def among(commander: type[Role], lieutenant: type[Role]) -> tuple[Property, Property]:
-    """Return IC1 and IC2 restricted to these roles, for generals that have others as layers."""
+    """Return the properties `agreement` (IC1) and `validity` (IC2), checked only on the two given
+    roles. Use this if a general contains other generals as layers, whose decisions must not count.
+    """
     return (
         replace(agreement, check=lambda system: _agree(system, lieutenant)),
         replace(validity, check=lambda system: _obey(system, commander, lieutenant)),

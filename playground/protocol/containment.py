@@ -1,4 +1,4 @@
-"""Runs a protocol's code on forged values, which may make it raise or loop for hours."""
+"""Limits the execution of protocol code, which a forged value may make raise or loop forever."""
 
 from __future__ import annotations
 
@@ -16,19 +16,25 @@ MAX_LINES = 1_000_000
 """Lines of protocol code that one call may execute.  Unlike a timeout, a count is reproducible."""
 
 FRAME_LINES = 500
-"""Lines in a single function call, if a handler's input holds a large number.  Each pass of a loop
-up to that number may copy a growing log, which exhausts the memory long before MAX_LINES.  The
-printed size of the input is added, so that long logs can still be scanned."""
+"""The number of lines that one function call may execute if its input contains a large number.
+
+A loop up to that number may copy a growing log in each iteration, which would exhaust the memory
+long before MAX_LINES. The printed size of the input is added to the limit, so that a long log can
+still be scanned.
+"""
 
 _LARGE_NUMBER = re.compile(r"\b\d{4,}\b")
 
 
 class Overrun(Exception):
-    """Protocol code exceeded its limit."""
+    """Protocol code executed more lines than its limit allows."""
 
 
 def bounded(run: Callable[[], T], inputs: object = None) -> T:
-    """Call a pure function.  Raises Overrun, or whatever the function raises."""
+    """Call the pure function `run` with a limit on the number of lines that it may execute.
+
+    Raises Overrun if it exceeds the limit. The function's own exceptions propagate.
+    """
     outer = sys.gettrace()
     if outer is None:
         return _counted(run, inputs)

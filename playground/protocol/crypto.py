@@ -54,9 +54,10 @@ class Tagged(Signed[Any]):
 
 
 def needed(value: Any, auth: Auth, keys: Set[Pid]) -> frozenset[Signed]:
-    """Return the signatures and MACs that a holder of `keys` must have seen to build the value.
+    """Return the signatures and MACs in `value` that cannot be created with the keys of the nodes
+    in `keys`. A forger must have seen them in earlier messages.
 
-    Each MAC is listed separately. Both its author and its receiver hold its key.
+    Each MAC is listed separately, and both its author and its receiver can create it.
     """
     found: set[Signed] = set()
     for proof in signatures(value):

@@ -278,7 +278,7 @@ def satisfied(run: Iterable[Scene]) -> frozenset[Claim]:
 
 
 def heard(run: Iterable[Scene]) -> Opinions:
-    """Return the suspicions and leaders that result from a run."""
+    """Replay the detector outputs of a run, and return the resulting suspicions and leaders."""
     opinions = Opinions()
     for scene in run:
         opinions.hear(scene)

@@ -58,9 +58,10 @@ class Pane:
 
 
 class OnDisk(Record):
-    """A row value that gets the disk mark although the row is not named after a stable field.
+    """A wrapper that marks a row of a node's pane as being in stable storage.
 
-    If `field` names the row's source, a subclass that makes that field volatile loses the mark.
+    It is needed only if the row is not named after a stable field. If `field` names the field that
+    the value comes from, the mark is shown only while that field is declared stable.
     """
 
     value: Any

@@ -46,7 +46,7 @@ distinguish otherwise equal states.
 
 
 class _Kind(StructMeta):
-    """The metaclass of events. It accepts the class keywords that plain records do not."""
+    """The metaclass of events, which accepts class keywords such as `label` and `leaves`."""
 
     def __new__(
         mcs,
@@ -106,7 +106,7 @@ class Timer(Event):
 
     @property
     def bare(self) -> Timer:
-        """The timer as its own layer set it, without the path."""
+        """The timer itself, without the `Within` wrappers that identify the layer that set it."""
         return self
 
     @property
@@ -195,8 +195,10 @@ class CancelTimer(values.Record):
 
 
 class RestartTimer(values.Record):
-    """A hint for the live schedule. It does not change the world, so the core removes it from the
-    effects of a step, and it is not a crash point.
+    """An effect that restarts a timer's countdown in the live (real-time) schedule.
+
+    It does not change the world, so the core removes it from the effects of a step, and it is not a
+    crash point.
     """
 
     timer: Timer

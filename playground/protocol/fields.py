@@ -89,7 +89,10 @@ def assigned_in(body: Mapping[str, object]) -> set[str]:
 
 
 def is_given(declared: Field[Any], assigned: Container[str]) -> bool:
-    """Return whether setup() initialises this variable. An assigned constant counts as one."""
+    """Return whether a field is a variable whose initial value setup() passes.
+
+    This holds for a `from_setup` field, and for a field without a default that a method assigns.
+    """
     if "given" in declared.metadata:
         return True
     plain = declared.default is MISSING and declared.init and not declared.metadata

@@ -67,7 +67,7 @@ class Stay(NamedTuple):
 
 
 def stays(system: System) -> Iterator[tuple[Pid, list[Stay]]]:
-    """Yield each process with its views, in order."""
+    """Yield each process with the views that it installed, in order, and its deliveries in each."""
     found: dict[Pid, list[Stay]] = {}
     heard = Counter[object]()
     for pid, event in system.told(history):

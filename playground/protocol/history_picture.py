@@ -44,7 +44,11 @@ def _lanes(history: History, marks: dict[int, Mark]) -> list[tuple[str, list[Bar
 
 
 def _missed(culprit: Operation, others: list[Operation], judge: Judge) -> Operation | None:
-    """Return the last operation that the culprit would have to overlap to be linearizable."""
+    """Return the earlier operation whose effect `culprit` failed to observe, or None.
+
+    This is the latest one such that the history would be linearizable if `culprit` had been invoked
+    before that operation ended.
+    """
     earlier = [op for op in others if op.before(culprit)]
     earlier.sort(key=lambda op: -(op.responded or 0))
     spaced = [*map(_spaced, others)]

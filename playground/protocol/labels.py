@@ -180,7 +180,9 @@ def _record(value: Any, fields: dict[str, Any], depth: int) -> str:
 
 
 def _is_self_explanatory(value: Any, fields: dict[str, Any]) -> bool:
-    """A single field needs no name, as in "Decided A", unless it is a number in a message."""
+    """Return whether a label can omit the field names, as in "Decided A". It can if the value has
+    at most one field, unless that field is a number in a message.
+    """
     numeric = any(isinstance(held, int | Fraction | None) for held in fields.values())
     return len(fields) < 2 and not (numeric and isinstance(value, Message))
 

@@ -142,7 +142,9 @@ def logs(system: System) -> Table:
 
 
 def of_servers(system: System, table: Table, leaders: Iterable[str]) -> Table:
-    """Mark the leaders in a table of logs, and note conflicting commits, even overwritten ones."""
+    """Mark the leaders and crashed servers in a table of logs. Add a note if two servers have ever
+    committed different commands in the same slot.
+    """
     verdict = same_log(system)
     note = "" if verdict else Cell(str(verdict), "bad")
     return of_nodes(system, Table(table.head, table.rows, note), leaders)
@@ -166,7 +168,9 @@ def by_slot(entries: Mapping[str, Mapping[Slot, Command]], done: Mapping[str, Sl
 
 
 def _with_gaps(used: set[Slot]) -> list[Slot]:
-    """Add the empty slots below those in use; of a long gap only the first and the last."""
+    """Return the slots to display: those in `used` and the empty slots before and between them. A
+    long gap is represented by its first and last slot.
+    """
     slots = set(used)
     for low, high in pairwise([0, *sorted(slot for slot in used if slot > 0)]):
         slots.update(range(low + 1, high) if high - low <= LONG_GAP else (low + 1, high - 1))

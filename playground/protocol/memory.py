@@ -40,13 +40,13 @@ class Memory(Role):
 
 
 class Host(Role):
-    """A node that stores a part of each register."""
+    """A node that stores the server side of every register, as one layer per register."""
 
     cell: Role
     registers: Map[Pid, Role] = layers(lambda self, owner: at(self.cell, self.pid))
 
     def __pane__(self) -> Pane:
-        """Each register is represented by the first row of its own pane."""
+        """Show each register by the first row of that register's own pane."""
         panes = {owner: pane_of(register) for owner, register in self.registers.items()}
         return Pane(
             registers=as_pairs(panes, lambda pane: describe(next(iter(pane.rows.values()), None)))
@@ -68,7 +68,7 @@ def at(role: Role, pid: Pid) -> Role:
 
 
 def client_of(memory: Layers, asked: type[Input]) -> Role:
-    """Return the client role that handles this input for a register."""
+    """Return the role of the `memory` protocol that handles the input `asked`, such as Read."""
     found: Role = next(role for role in memory.values() if asked in role.handlers)
     return found
 

@@ -150,7 +150,9 @@ class Model:
         )
 
     def carried(self, transport: Model) -> Model:
-        """Return this model without the network assumptions that `transport` provides."""
+        """Return the model of this protocol when it runs over `transport`: the network no longer
+        needs to satisfy the assumptions that the transport provides, such as FIFO order.
+        """
         spared = {link for link, a in CARRIED.items() if a in transport.provides}
         links = {*self.links, *spared} - ({"fifo"} if "fifo" in transport.provides else set())
         left = replace(self, links=tuple(link for link in LINKS if link in links))

@@ -78,8 +78,9 @@ class Observation(Generic[F]):
 
 @dataclass(frozen=True)
 class _Between(Observation[F]):
-    """An observation of the inputs and outputs of a node, or of its layer `of`. If that name has
-    many instances, each event is paired with its instance's key.
+    """The base class for observations of the inputs and outputs of a node, or of its layer `of`.
+
+    If `of` is declared with `layers()`, each event is paired with the key of its layer instance.
     """
 
     of: str = ""

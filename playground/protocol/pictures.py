@@ -84,14 +84,17 @@ class Timeline(Record):
 
 
 def periods(told: Iterable[tuple[str, Any]], pid: str) -> list[tuple[int, int | None, Any]]:
-    """Return (start, end, entry) for each entry of a node in a trace; each lasts until its next."""
+    """Return the entries of node `pid` in a trace as (start, end, entry) intervals.
+
+    An interval ends at the position of the node's next entry; the last one has the end None.
+    """
     own = [(at, entry) for at, (who, entry) in enumerate(told) if who == pid]
     ends = [*(at for at, _ in own[1:]), None]
     return [(start, end, entry) for (start, entry), end in zip(own, ends, strict=False)]
 
 
 class Arrow(Record):
-    """A link, or a label on it. Arrows with the same endpoints are drawn as one."""
+    """An edge in a Network picture. Arrows with the same endpoints are drawn as one."""
 
     src: str
     dst: str

@@ -108,7 +108,9 @@ class Property:
         return replace(self, ids=ids, needs=needed, label=label or self.label)
 
     def unless(self, *excuses: Excuse) -> Property:
-        """Return the same goal, which the fuzzer does not require after any of these faults."""
+        """Return a copy of this goal that the fuzzer does not check in runs with any of the given
+        faults.
+        """
         if self.kind != "eventually":
             raise TypeError(f"{self.name} is not a goal; for a safety property, use `needs`")
         if not set(excuses) <= set(get_args(Excuse)):
@@ -142,7 +144,7 @@ class Property:
 
 
 class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
-    """The roles that create layers during a run."""
+    """A virtual base class that matches every role with a `layers()` field."""
 
     @classmethod
     def __subclasshook__(cls, role: type[Any]) -> bool:
@@ -150,7 +152,7 @@ class _MakesLayers(ABC):  # noqa: B024 - a virtual base class
 
 
 def _each(role: type[Role], systems: Sequence[System]) -> Iterable[tuple[Role, ...]]:
-    """Return the nodes and layers of a role, each as it is in every one of the systems."""
+    """Return one tuple per node or layer of `role`, holding its state in each of `systems`."""
     makers: Any = _MakesLayers
     if len(systems) == 1 or not systems[0].all(makers):
         return zip(*(system.all(role) for system in systems), strict=True)

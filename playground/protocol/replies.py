@@ -73,7 +73,9 @@ def one_at_a_time(request: In) -> In:
 
 
 def carries(field: str) -> Callable[[In], In]:
-    """Declare that a request is lost once no node or message holds the value of this field."""
+    """Declare which field of an input holds its payload. The request is shown as lost once no node
+    or message holds that value.
+    """
 
     def declare(request: In) -> In:
         if field not in request.names():

@@ -68,7 +68,7 @@ _MUTABLE: dict[type[Any], str] = {
 
 
 _YIELDING = frozenset({"blank", "choose", "original", "restart_timer", "volatile_fields"})
-"""Attributes of Role that some versions lacked, so a role may use these names itself."""
+"""Names that a subclass may redefine, because some earlier versions of Role did not have them."""
 
 
 @dataclass_transform()
@@ -339,7 +339,9 @@ def awake(node: R) -> tuple[R, list[Effect]]:
 
 
 def twin(node: R) -> R:
-    """Copy a node during its handler. The copy's effects do not reach the original."""
+    """Return a mutable copy of a node whose handler is running. Messages and other effects of the
+    copy are discarded.
+    """
     copy, _ = awake(node)
     for slot in (_local_time, _original):
         with suppress(AttributeError):  # no clock, or no signed message
@@ -431,7 +433,9 @@ def taker(node: Role, event: type[Event]) -> Path | None:
 
 
 def kinds(node: Role) -> Iterator[Role]:
-    """Yield the node, its layers, and the constants from which layers may be created later."""
+    """Yield the node and, recursively, every role in its fields: its layers, and the templates from
+    which it may create layers later.
+    """
     yield node
     parts = [part for _, part in below(node)]
     for held in vars(node).values():
@@ -453,7 +457,9 @@ def variables(node: Role, hidden: bool = False) -> Iterator[tuple[str, Any, bool
 
 
 def place_of(node: Role, path: Path) -> tuple[Path, Path]:
-    """Split a path into the part that selects a layer directly below the node, and the rest."""
+    """Split a layer path into its first hop and the rest. The first hop is a field name, followed
+    by an instance key if the field is declared with `layers()`.
+    """
     steps = 2 if path[0] in node._makers else 1
     return path[:steps], path[steps:]
 
@@ -475,7 +481,9 @@ def layer_at(node: Role, path: Path, making: bool = True) -> Role | None:
 
 
 def one_of_many(node: Role, path: Path) -> str:
-    """Return the dotted path if it leads through a keyed layer, as in slots.3; otherwise ""."""
+    """Return `path` formatted as in "slots.3" if it passes through an instance of a `layers()`
+    field, and "" otherwise.
+    """
     rest = path
     while rest:
         (name, *key), rest = place_of(node, rest)
@@ -494,7 +502,7 @@ def part_of(node: Role, path: Path) -> Role:
 
 
 def with_layer(node: R, place: Path, layer: Role) -> R:
-    """Return a copy of `node` with `layer` at a place directly below it."""
+    """Return a copy of `node` in which the direct sublayer at the path `place` is `layer`."""
     name, *key = place
     return with_fields(node, {name: getattr(node, name) | {key[0]: layer} if key else layer})
 
@@ -503,8 +511,8 @@ def with_layer(node: R, place: Path, layer: Role) -> R:
 def written(node: R, write: Write | Mapping[str, Any], after: Role | None = None) -> R:
     """Return a copy of `node` with a disk write applied.
 
-    `after` is the node after the step, including layers created in it. In a mapping, the fields of
-    layers have dotted names.
+    `write` is a Write, or a mapping from dotted field names to values. `after` is the node at the
+    end of the step; it supplies any layer that the step created and the write refers to.
     """
     if not isinstance(write, Write):
         for name, value in write.items():
@@ -540,7 +548,9 @@ def erased(node: R) -> R:
 
 
 def turned(node: Role, strategy: type[R]) -> R:
-    """Convert the node to another role, initialising any additional variables."""
+    """Return a copy of `node` whose class is `strategy`. It keeps its fields, and variables that
+    only `strategy` declares get their initial values.
+    """
     other = object.__new__(strategy)
     other.__dict__.update(node.__dict__)
     _effects.__set__(other, None)
@@ -549,7 +559,10 @@ def turned(node: Role, strategy: type[R]) -> R:
 
 
 def outspoken(role: type[R]) -> type[R]:
-    """Return the role without a traitor's filter that omits messages to some nodes."""
+    """Return the base class of a role that was derived only to omit messages to some nodes.
+
+    Any other role is returned unchanged.
+    """
     return role.__mro__[1] if "_ignores" in vars(role) and role is not Role else role
 
 

@@ -70,14 +70,18 @@ def _only_in(nodes: Nodes, layer: str, role: type[Any] | None) -> bool:
 
 
 def _carriers(node: Role) -> Iterator[tuple[str, str]]:
-    """Yield (layer, transport). Layers created on demand are named by their template constants."""
+    """Yield a pair of field names for each layer declared with `over=`: the layer and its
+    transport. A `layers()` field is represented by the fields that may hold its template.
+    """
     for name, carrier in node._over.items():
         made_of = [n for n in node.names() if n not in node.layers] if name in node._makers else []
         yield from ((each, carrier) for each in made_of or [name])
 
 
 def _layers(nodes: Nodes) -> dict[str, list[Role]]:
-    """Return the layers and layer templates by field name, taking the first of many instances."""
+    """Return the roles that the nodes hold in their fields (layers and layer templates), grouped by
+    field name. A map of layer instances contributes only its first.
+    """
     found: dict[str, list[Role]] = {}
     for node in nodes:
         for name in node.names():
@@ -102,6 +106,8 @@ def _home(layer: Role) -> ModuleType | None:
 
 
 def _assumed_by(module: ModuleType, layers: Nodes) -> Model | None:
-    """Return the layers' model, or None if they belong to `module` or have no model."""
+    """Return the model of the protocol that defines `layers`, or None if that protocol is `module`
+    itself or has no model.
+    """
     home = _home(layers[0])
     return None if home in (module, None) else assumed(home, layers)

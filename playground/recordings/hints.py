@@ -1,4 +1,7 @@
-"""Hints about a recording: a wrong initial state or outcome, and reads that went unchecked."""
+"""Hints for users of `lincheck` about likely mistakes in a recorded history.
+
+They point out a wrong initial state, an operation wrongly marked as failed, and unchecked reads.
+"""
 
 from __future__ import annotations
 

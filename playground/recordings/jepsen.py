@@ -204,7 +204,9 @@ class _Reading:
         return op
 
     def _complete(self, entry: Entry, op: Operation) -> None:
-        """Check that a response repeats the invocation's argument, or take the argument from it."""
+        """Raise BadInput if a response's argument differs from its invocation's. If the invocation
+        had no argument, record the response's.
+        """
         has_value = entry.value is not None
         value = self.model.argument(replace(entry, key=op.key)) if has_value else None
         if value is not None and op.value is None:
@@ -222,6 +224,8 @@ class _Reading:
         )
 
     def _outcome(self, entry: Entry) -> str:
-        """Return the entry's outcome, or "no" for a completed comparison that failed."""
+        """Return the entry's type, such as "ok" or "fail". In Porcupine mode, return "no" for a
+        `cas` that completed but whose comparison failed.
+        """
         compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
         return "no" if self.porcupine and entry.type == "fail" and compared else entry.type

@@ -15,8 +15,10 @@ ASKS = ("read", "dequeue", "acquire", "release")
 
 
 def by_key(found: list[Entry]) -> list[Entry]:
-    """Move keys from the entries' values into `key`. Keyed values are detected from operations that
-    take no other argument, and from a `cas` with three parts.
+    """Return the entries with values of the form `[key value]` split into `key` and `value`.
+
+    The form is recognised from operations that have no argument of their own, such as `:read`, or
+    from a `cas` with three parts. Other histories are returned unchanged.
     """
     if any(e.key is not None for e in found):
         return found

@@ -42,7 +42,10 @@ def without_colours(string: str) -> str:
 
 
 def is_log(string: str) -> bool:
-    """Return whether a log line precedes any operation map. (Logs also print the test's map.)"""
+    """Return whether the text is a Jepsen log: a logged operation comes before the first EDN map.
+
+    A later map does not count, because logs also print the test's configuration as a map.
+    """
     logged = _LOGGED.search(string) or _BRACKETED.search(string) or _ALMOST.match(string)
     first_map = _FIRST_MAP.search(string)
     return logged is not None and (first_map is None or logged.start() < first_map.start())

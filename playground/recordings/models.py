@@ -39,7 +39,10 @@ MODELS: dict[str, type[HistoryModel]] = {
 
 
 def guess(found: Sequence[Entry]) -> str | None:
-    """Return the first model that has all the operations. Results tell a counter from a set."""
+    """Return the name of the first model that supports all operations in the history, or None.
+
+    A counter and a set have the same operations, so the results of reads decide between them.
+    """
     calls = {entry.f for entry in found}
     possible = [name for name, model in MODELS.items() if calls <= set(model.calls)]
     if possible[:1] == ["set"]:

@@ -60,7 +60,9 @@ def own_model(path: str) -> type[HistoryModel]:
             return OwnObject(first, module, functions, passed)
 
         def _starts_with_nil(self) -> bool:
-            """Keys that a map in `--init` leaves out start with `initial`, not with nil."""
+            """Return whether `--init` is nil itself. Keys that are missing from an `--init` map
+            start with the model's `initial` instead.
+            """
             return self.init is not None and first_state(self.init) is None
 
         def argument(self, entry: Entry) -> Hashable:
@@ -77,7 +79,9 @@ def own_model(path: str) -> type[HistoryModel]:
 
         @cached_property
         def _queries(self) -> set[str]:
-            """The operations that are named like reads, or that return a value somewhere."""
+            """The names of the operations that are treated as returning a result: `read`, `get`,
+            and any operation that has an `:ok` response with a value.
+            """
             return {"read", "get"} | {
                 e.f for e in self.entries if e.type == "ok" and e.value is not None
             }

@@ -23,7 +23,9 @@ from playground.search.walk import walk
 from playground.values import replace as replace_record
 
 UNIT_STEPS = 50_000
-"""The state limit of the extra search with a grain of 1, used when no timer is ever set."""
+"""The state limit of the second search of a timed protocol that sets no timers. That search
+advances time in steps of 1.
+"""
 
 LOST_NAMED, LOST_UNNAMED = 20_000, 2_000
 """The state limits when searching for a lasting goal that becomes false again. A protocol may run
@@ -35,7 +37,7 @@ HONEST_STATES = 50_000
 
 
 class Start(NamedTuple):
-    """The starting point of a search; there is one for each choice of traitors.
+    """The starting point of a search. Each choice of Byzantine nodes has its own.
 
     prefix      the actions that led to `world`
     node_steps  their handler calls, which count for coverage
@@ -75,10 +77,11 @@ class Driver:
     began: float = field(default_factory=monotonic)
 
     def past_failures(self, ask: Callable[[Driver], Finding]) -> Finding:
-        """Run a query, and run it again if a forgery makes a handler or a property raise.
+        """Run the search `ask`, and retry it if a forged message makes a handler or property raise.
 
-        A packed state does not record whether its run has been tampered with, as that would double
-        the states. So runs without forgeries are checked first, and then all count as tampered.
+        Such exceptions are tolerated only in runs that are marked as tampered, and storing that
+        mark per state would double the state space. So the retry first searches without forgeries,
+        where an exception is a real error, and then with every run marked as tampered.
         """
         try:
             return ask(self)
@@ -155,7 +158,9 @@ class Driver:
             properties = tuple(p for p in properties if p != broken.property)
 
     def _with_time(self, properties: tuple[Property, ...]) -> Finding:
-        """Search for a violation, and again with unit time steps if no timer is ever set."""
+        """Search for a safety violation. If the model is timed but no timer is ever set, time would
+        never advance, so search again with time steps of 1.
+        """
         found = self.safety(properties)
         world, faults, *_ = next(self._starts())
         if not world.time or faults.grain or not found.result.complete or sets_timers(found.result):
@@ -189,7 +194,11 @@ class Driver:
         return Finding(result)
 
     def _lasting(self, goals: list[Property], result: Result, named: bool) -> Finding:
-        """Search for a goal that becomes false again; only within the model unless `named`."""
+        """Search for a run in which a goal is reached and then becomes false again.
+
+        Unless the user `named` the goals, runs that violate an assumption or have a Byzantine node
+        are ignored.
+        """
         notes = dict[str, None]()
         for start in self._starts() if goals else ():
             faults = replace(start.faults, timers=None) if named else start.faults
@@ -252,7 +261,7 @@ def _noted(result: Result, start: Start) -> Result:
 
 @contextmanager
 def _located(start: Start) -> Iterator[None]:
-    """Prepend the start's actions to the run that leads to a failing handler."""
+    """If a handler raises in this block, prepend `start.prefix` to the exception's trace."""
     try:
         yield
     except Raised as raised:

@@ -36,7 +36,10 @@ class Unlike(SearchError):
 
 
 class Asymmetric(Exception):
-    """A property distinguishes interchangeable nodes. The message is the property's name."""
+    """A property's verdict changes when supposedly interchangeable nodes are swapped.
+
+    The exception's message is the name of the property.
+    """
 
 
 class Unsupported(Exception):

@@ -30,10 +30,10 @@ from playground.search.packed.behaviour import Behaviour
 from playground.search.traces.causality import reordered
 
 DETERMINISM_CHECKS = 20
-"""How often a property is evaluated on a counterexample, to detect a nondeterministic check."""
+"""The number of times a property is evaluated on a counterexample to detect nondeterminism."""
 
 COVERED = 4
-"""The number of searches with other traitors that are kept for the coverage report."""
+"""The number of earlier searches, one per choice of Byzantine nodes, kept to report coverage."""
 
 LOST = Clash("it was reached and then became false again")
 

@@ -132,7 +132,10 @@ class Distributed:
             self._heard |= heard
 
     def _cancel_needless(self, name: str) -> None:
-        """After a violation, cancel walks with higher numbers and limit other searches' depth."""
+        """If the search `name` found a violation, stop work that cannot improve on it: cancel
+        random walks with higher numbers, and limit exhaustive searches to the counterexample's
+        depth.
+        """
         broken = self._found[name].broken
         if broken is None:
             return

@@ -48,7 +48,9 @@ _running: dict[str, Status] = {}
 
 
 def poll(enough: Mapping[str, int | None]) -> dict[str, Progress]:
-    """Return the progress of those named searches that run here, and set their depth limits."""
+    """Return the progress of the searches named in `enough` that run on this worker, and set the
+    depth limit of each to its value in `enough`.
+    """
     here = [name for name in enough if name in _running]
     for name in here:
         _running[name] = _running[name]._replace(enough=enough[name], asked=monotonic())

@@ -31,7 +31,7 @@ FEW = 16
 """The number of nodes above which chunks shrink."""
 
 MANY = 20_000
-"""The number of states from which the search alternates with the prover."""
+"""The number of visited states at which the search starts to share its time with the prover."""
 
 MAX_CACHED = 400_000
 """The number of entries at which the transition cache is cleared."""
@@ -155,11 +155,15 @@ class Search:
         return len(new)
 
     def check(self, expanded: list[int], new: list[int]) -> Broken | None:
-        """Check every step from the expanded worlds, even to a known world, and the new ones."""
+        """Return the first property violation by a step from the `expanded` worlds or in the `new`
+        worlds, or None.
+        """
         return self.checks.steps(expanded) or self.checks.worlds(new)
 
     def _images(self, world: int) -> list[int]:
-        """Return the world's symmetric images. There may be many, so this checks the time limit."""
+        """Return the worlds obtained by permuting the interchangeable nodes. There may be many, so
+        this raises _TimeIsUp if the time limit has passed.
+        """
         if self.symmetry is None:
             return []
         seconds = self.bounds.seconds
@@ -193,7 +197,9 @@ class Search:
         self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
 
     def _try_proof(self, prover: Prover) -> None:
-        """Give the prover a turn. If memory does not suffice for both, the prover gives up."""
+        """Run the prover for one time slice. It is abandoned if it and the search together exceed
+        the memory limit.
+        """
         memory = self.bounds.memory
 
         def crowded() -> bool:
@@ -233,7 +239,10 @@ class Search:
         return path(self.space, self.seen, world)
 
     def _true(self, symmetry: Symmetry, broken: Broken) -> Violation:
-        """Undo the renamings in a counterexample. Raises Asymmetric if it then violates nothing."""
+        """Convert a violation found under symmetry reduction to a trace with the real node names.
+
+        Raises Asymmetric if that trace does not violate the property.
+        """
         start = self.space.start
         try:
             actions = symmetry.path(self.seen, broken.world, broken.move)

@@ -18,7 +18,7 @@ MANY = 20_000
 """The maximum number of handler calls that are rerun to measure line coverage."""
 
 FEW = 2_000
-"""The lower maximum that applies once the time limit has passed."""
+"""The maximum number of handler calls that are rerun once the search's time limit has passed."""
 
 
 class Line(NamedTuple):

@@ -116,7 +116,9 @@ class FastSearch(Search):
                 self.space.regroup(self._count)
 
     def print_of(self, after: int, before: int) -> int:
-        """Return a step's fingerprint delta. The fingerprint is a weighted sum of the fields."""
+        """Return how much the fingerprint changes from the world `before` to the world `after`. A
+        fingerprint is a weighted sum of a world's bit fields.
+        """
         ends, total, rest = self.space.bits.starts, 0, after ^ before
         while rest:
             at = ends[bisect_right(ends, (rest & -rest).bit_length() - 1) - 1]
@@ -293,8 +295,8 @@ class Group:
 
 
 class Steps:
-    """Checks step properties on one representative of each class of steps that they can
-    distinguish.
+    """A checker for `between` properties on arrays of worlds. Of the steps that look the same to
+    these properties, it checks only one.
     """
 
     def __init__(self, checks: Checks) -> None:
@@ -339,7 +341,9 @@ class Steps:
 
 
 def found(lookup: Lookup, marks: Words, rows: Words, learn: Callable[[int], int]) -> Indices:
-    """Look up each world in the table, computing missing entries with `learn`."""
+    """Return the table entry for each world in `rows`, whose keys are `marks`. Missing entries are
+    computed with `learn` and stored.
+    """
     which = lookup.find(marks)
     missing = np.flatnonzero(which < 0)
     if len(missing):

@@ -19,7 +19,9 @@ from playground.search.packed.space import Space
 HARMLESS = Deliver | Fire | Ask | Recover | Tick | Elapse
 
 Standing = tuple[bool, tuple[Pid | None, ...]]
-"""Whether a node is down, and its detectors' leaders: all that the oracle depends on."""
+"""The part of a node's state that determines a perfect failure detector's reports: whether the node
+is down, and which leader each of its detectors follows.
+"""
 
 
 class GoalSpace(Space):
@@ -46,7 +48,9 @@ class GoalSpace(Space):
         )
 
     def begun(self, world: World, crashed: Pid | None) -> int:
-        """Pack a world after the inputs, charging the budget for a node that crashed during one."""
+        """Pack an initial world. If the node `crashed` crashed while handling an input, deduct that
+        crash from the fault budget.
+        """
         if crashed is None:
             return self.pack(world)
         budget = self._crash[self.pids.index(crashed)]
@@ -77,7 +81,7 @@ class GoalSpace(Space):
         return [(-1, self._oracle)] if self._trusting else []
 
     def _truth(self, world: int) -> Steps:
-        """Return the steps in which a perfect oracle informs a node."""
+        """Return the steps in which a node receives a report from a perfect failure detector."""
         found: Steps = ()
         for i, asks in self._news(world):
             hearing = self._hearing.get((i, asks))
@@ -88,7 +92,7 @@ class GoalSpace(Space):
         return found
 
     def _news(self, world: int) -> list[tuple[int, tuple[Ask, ...]]]:
-        """Return the perfect oracle's reports for each node."""
+        """Return the reports that a perfect failure detector would give each node in this world."""
         standings = tuple([self._standing(i, world) for i in range(len(self.pids))])
         news = self._truths.get(standings)
         if news is None:
@@ -110,7 +114,7 @@ class GoalSpace(Space):
         return self._compiled(self._hear(i, asks, bits))
 
     def _hear(self, i: int, asks: tuple[Ask, ...], bits: int) -> Iterator[Move]:
-        """Yield the moves for the oracle reports that change node `i`."""
+        """Yield a move for each failure detector report in `asks` that affects node `i`."""
         number = self.bodies[i].of(bits)
         heard = (self._local(i, bits, number, ask, 0) for ask in asks)
         return (move for move in heard if move.delta or move.sent)

@@ -24,7 +24,7 @@ from playground.search.start import narrowed, validate_bounds
 from playground.search.traces.trace import path
 
 LIVELOCK_SHARE = 5.0
-"""The divisor of the time limit that gives the livelock search its share."""
+"""The livelock search gets the time limit divided by this number."""
 
 FEW = 2_000
 """The number of states in the first, shallow search for a dead end."""

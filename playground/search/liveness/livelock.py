@@ -22,7 +22,9 @@ STEPS = 120
 """The maximum length of a walk."""
 
 CHOICES = 3
-"""A walk is abandoned after this many choices per node, since a fair cycle contains none."""
+"""The number of nondeterministic choices per node after which a random walk is abandoned. A cycle
+that contains such a choice does not count as a livelock.
+"""
 
 LONG = 5
 """The factor by which the time limit is extended until a first cycle is found."""

@@ -11,7 +11,10 @@ from playground.protocol.roles import stack
 
 
 def beliefs(node: Role) -> dict[str, type[Oracle]]:
-    """Return the oracle inputs that a node or its layers handle, by command name."""
+    """Return the failure detector inputs, such as Accuse, that a node or its layers handle.
+
+    The keys are the names of their commands, such as "suspect".
+    """
     kinds = [kind for _, part in stack(node) for kind in part.handlers]
     return {kind.label: kind for kind in kinds if issubclass(kind, Oracle)}
 

@@ -11,14 +11,21 @@ from playground.search.packed.networks import Seen
 from playground.search.packed.space import Space
 
 DEEP = 24
-"""The depth from which worlds are compared. Comparing is slow, and early worlds rarely repeat."""
+"""The search depth at which the detection of repeated worlds starts. It is slow, and early worlds
+rarely repeat.
+"""
 
 NARROW = 300
-"""The maximum size of a level that is compared; a search that only cycles stays narrow."""
+"""The largest breadth-first level that is checked for repeated worlds. A search that only cycles
+has small levels.
+"""
 
 
 class Shifts:
-    """Merges shifted worlds. `same` maps each repeated world to its first occurrence."""
+    """A detector of worlds that equal an earlier world except for higher ballot or round numbers.
+
+    `same` maps each such world to the earlier one.
+    """
 
     def __init__(self, space: Space) -> None:
         self.same = dict[int, int]()

@@ -49,10 +49,12 @@ CALLS = Deliver | Fire | Ask | Recover | Tick
 """The actions that run a handler."""
 
 SAMPLE = 16
-"""When only a sample is checked for determinism, it is one in this many transitions."""
+"""The sampling interval of the determinism check, when not every transition is checked."""
 
 FRUITLESS = 20_000
-"""Caching stops for a node after this many calls if there are fewer than two worlds per call."""
+"""The number of handler calls after which a node's cache is dropped if it rarely hits, that is, if
+the search has found fewer than two worlds per call.
+"""
 
 INDEX = 250
 """The estimated bytes of a node state's index entry."""
@@ -158,7 +160,9 @@ class Behaviour:
         return sum(self._calls)
 
     def uncacheable(self, states: int) -> frozenset[int]:
-        """Return the nodes that have about as many states as there are worlds."""
+        """Return the nodes that are no longer worth caching, because they have had nearly as many
+        distinct handler calls as the search has visited `states`.
+        """
         new = {i for i, calls in enumerate(self._calls) if calls > FRUITLESS and 2 * calls > states}
         return frozenset(new - self._uncached)
 
@@ -183,7 +187,9 @@ class Behaviour:
         return facts, tuple(ghosts[k] for k in self._traces)
 
     def place(self, observation: Observation[Any]) -> int:
-        """Return an observation's index among the sets, or among the traces."""
+        """Return an observation's index in the tuple of its kind that `seen` returns: either the
+        sets of facts or the ordered traces.
+        """
         k = self.start.rules.observed.index(observation)
         return (self._traces if k in self._traces else self._sets).index(k)
 
@@ -205,7 +211,9 @@ class Behaviour:
         return reaction
 
     def discard(self, i: int, body: int, action: Action, now: Instant | None) -> Reaction:
-        """Return the reaction in a tampered run to an action for which `react` raises."""
+        """Return node `i`'s transition for an action whose handler raises. The run is treated as
+        tampered, so the failure is tolerated.
+        """
         network = self._empty.put(action.envelope) if isinstance(action, Deliver) else None
         before = self.alone(i, self.bodies[i][body], network, now)
         world = perform(replace_record(before, tampered=True), action).world
@@ -327,7 +335,11 @@ class Behaviour:
         return self._perform(i, body, action, now)[-1] == steps
 
     def _is_ignored_again(self, body: Body, arrival: Deliver) -> bool:
-        """Check cheaply whether a delivery has no effect, which is true of most in a proof."""
+        """Return whether a message that a node ignored before is also ignored in this state.
+
+        This is cheaper than computing the full transition, and is true of most deliveries in a
+        proof.
+        """
         if arrival not in self._ignored or body.crash_point is not None or self.start.tampered:
             return False
         if ignores(body.role, arrival.envelope, self._rules.observed):

@@ -1,4 +1,7 @@
-"""Crashes in the middle of a step, reduced to those whose outcome no other run has."""
+"""Enumerates crashes in the middle of a step.
+
+Those that are equivalent to a crash before or after the step are skipped.
+"""
 
 from __future__ import annotations
 
@@ -66,7 +69,9 @@ def _crashed(behaviour: Behaviour, i: int, body: int, now: Instant | None) -> in
 
 
 def _same(cut: Reaction, *steps: Reaction) -> bool:
-    """Return whether these steps give the same state and observations as the interrupted one."""
+    """Return whether taking `steps` in order gives the same node state and observations as `cut`, a
+    step that a crash interrupts.
+    """
     facts = zip(*(step.facts for step in steps if step.facts), strict=True)
     traced = zip(*(step.traced for step in steps if step.traced), strict=True)
     return (

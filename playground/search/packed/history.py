@@ -54,7 +54,9 @@ class Histories:
         return world + self.append(news)[world & self.mask]
 
     def append(self, news: Traces) -> Memo:
-        """Return what these events add to the history field, by the value of that field."""
+        """Return a cache that maps a world's history field to the number that must be added to the
+        world to append the events `news`.
+        """
         found = self._appends.get(news)
         if found is None:
             found = self._appends[news] = Memo(partial(self._delta, news))

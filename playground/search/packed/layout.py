@@ -169,7 +169,7 @@ class Layout:
 
     @property
     def owners(self) -> set[int]:
-        """The nodes that an extra action targets."""
+        """The indices of the nodes that receive an input or forgery from `Faults.extra`."""
         return {owner for _, owner, _ in self.extras}
 
     def members(self, role: type[Role]) -> list[int]:

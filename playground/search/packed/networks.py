@@ -260,8 +260,9 @@ class MonotonicBag(PackedBag):
 
 
 class Once(MonotonicBag):
-    """A duplicating network in which equal messages in flight count as one. Duplicates can be
-    delivered until the message itself is delivered, which removes it.
+    """A duplicating network that stores one bit per message instead of a count.
+
+    While the bit is set, any number of duplicates can arrive. Delivering the original clears it.
     """
 
     def take(self, envelope: Envelope, world: int) -> int:

@@ -41,7 +41,9 @@ TOGETHER = 50_000
 
 
 class _Parts(NamedTuple):
-    """The compiled steps of a node in one state, from which those for any inbox are assembled."""
+    """The cached steps of a node in one state. The deliveries are stored per message, so that the
+    steps for any inbox can be assembled from them.
+    """
 
     first: Steps
     timeouts: Steps
@@ -177,8 +179,12 @@ class Space(Layout):
         return partial(self._assembled, i)
 
     def _assembled(self, i: int, bits: int) -> Steps:
-        """Compile `local_moves` from cached parts.  On unordered, unbounded links a delivery does
-        not depend on the rest of the inbox."""
+        """Return node `i`'s compiled `local_moves`, assembled from steps that are cached per
+        message.
+
+        This is valid on unordered, unbounded links, where a delivery does not depend on the other
+        messages in flight.
+        """
         own = bits & self._own[i]
         parts = self._parts.get((i, own))
         if parts is None:
@@ -237,7 +243,9 @@ class Space(Layout):
         yield from self._last_moves(i, bits)
 
     def _first_moves(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield crashes, recoveries, choices and the next input of a client."""
+        """Yield the moves of node `i` that are tried before its deliveries: a crash or recovery,
+        nondeterministic choices, and its next client input.
+        """
         pid, number, body = self.pids[i], self.bodies[i].of(bits), self.body(i, bits)
         yield from self.crashes(i, bits)  # first, to prefer simple counterexamples
         for option in body.options:
@@ -252,7 +260,7 @@ class Space(Layout):
                 yield from self._event(i, bits, number, Fire(pid, timer), self._cost("timers"))
 
     def _last_moves(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield forgeries, inputs and clock drift."""
+        """Yield the moves of node `i` that are tried last: forgeries, inputs and clock drift."""
         number, body = self.bodies[i].of(bits), self.body(i, bits)
         yield from self._forgeries(i, bits)
         yield from self._extra(i, bits, number, body)
@@ -275,7 +283,9 @@ class Space(Layout):
                     yield self._local(i, bits, number, action, self._cost("drifts"))
 
     def _reaction(self, i: int, bits: int, number: int, *actions: Action) -> Reaction:
-        """Return the node's reaction to the last action; earlier ones are for error reports."""
+        """Return node `i`'s transition on the last of `actions`. If its handler raises, all of
+        `actions` are attached to the exception.
+        """
         try:
             return self.behaviour.react(i, number, actions[-1], self.time(bits))
         except Raised as raised:
@@ -315,7 +325,9 @@ class Space(Layout):
             yield Move(actions, cost + self._change(i, bits, number, cut), cut.sent, cut.traced)
 
     def _change(self, i: int, bits: int, number: int, reaction: Reaction) -> int:
-        """Return the delta of a reaction on its node's fields."""
+        """Return the number to add to a packed world to give node `i` the state and observed facts
+        that result from `reaction`.
+        """
         delta = 0
         if reaction.body != number:
             delta = self.body_id(reaction.body) - number << self.bodies[i].at
@@ -379,7 +391,9 @@ class Space(Layout):
                     yield Move((Forge(wanted),), self._cost("forgeries"), (bad,))
 
     def _forged_now(self, i: int, bits: int, e: Envelope, forge: Forge) -> Iterator[Move]:
-        """Yield the immediate arrivals of a forgery, which may leave a duplicate in flight."""
+        """Yield the moves that forge a message and deliver it at once. If duplication is allowed, a
+        duplicate may stay in flight.
+        """
         for move in self.forged_arrival(i, bits, e, forge):
             if self.faults.forgeries is None or self.start.rules.accesses(e):
                 yield move
@@ -395,7 +409,11 @@ class Space(Layout):
     def arrival(
         self, i: int, bits: int, e: Envelope, cost: int = 0, *before: Action
     ) -> Iterator[Move]:
-        """Yield the moves that deliver a message. Only `cost` removes it from the network."""
+        """Yield the moves that deliver envelope `e` to node `i`.
+
+        `cost` is added to the packed world; the caller uses it to remove the envelope from the
+        network.
+        """
         if self._can_receive(i, bits, e):
             yield from self._event(i, bits, self.bodies[i].of(bits), Deliver(e), cost, *before)
 
@@ -432,12 +450,14 @@ class Space(Layout):
         return frozenset[Signed]().union(*parts)
 
     def ticks(self, i: int, bits: int) -> Iterator[Move]:
-        """Yield one node's part in the end of a round: complete, and interrupted by a crash."""
+        """Yield the moves in which node `i` handles the end of a round: first the complete step,
+        then the steps that a crash interrupts.
+        """
         yield self.tick_of(i, bits)
         yield from self._cut_short(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def tick_of(self, i: int, bits: int) -> Move:
-        """Return one node's complete part in the end of a round."""
+        """Return the move in which node `i` handles the end of a round without crashing."""
         return self._local(i, bits, self.bodies[i].of(bits), Tick(), 0)
 
     def _can_receive(self, i: int, bits: int, e: Envelope) -> bool:

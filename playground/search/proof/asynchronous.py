@@ -1,4 +1,4 @@
-"""Regions for asynchronous models: one for each set of messages that may have been sent."""
+"""Safety proofs for asynchronous models, with one region per set of sent messages."""
 
 from __future__ import annotations
 
@@ -15,15 +15,19 @@ from playground.search.proof.effort import STATE
 from playground.search.proof.regions import Regions
 
 Key = tuple[int, int, int]
-"""The sent messages; the bits of the time and the history; and an index for the messages sent by
-each earlier time, without which nodes could disagree on when a message was sent.
+"""The key of a region: (sent messages, time and history bits, index of the past).
+
+The last identifies which messages had been sent at each earlier time. Without it, nodes could
+disagree on when a message was sent.
 """
 
 
 class Asynchronous(Regions):
-    """A sent message may arrive at any time and any number of times, so a node depends on the
-    others only through the set of sent messages. All paths to the same set share one region.
-    Regions with fewer messages come first, so a region is usually complete before it is expanded.
+    """The search of all regions of an asynchronous model.
+
+    A sent message may arrive at any time and any number of times, so a node depends on the others
+    only through the set of sent messages. All paths to the same set share one region. Regions with
+    fewer messages come first, so a region is usually complete before it is expanded.
     """
 
     def begin(self) -> None:
@@ -66,7 +70,9 @@ class Asynchronous(Regions):
         ]
 
     def _free(self, region: Sequence[Closure]) -> int:
-        """Return the messages that can be added at once, because sending them changes no node."""
+        """Return the messages that can be added to the region's sent set without branching:
+        possible forgeries, and messages that a node can send without narrowing its set of states.
+        """
         free = self.messages.forgeable(tuple([closure.signatures for closure in region]))
         for closure in region:
             free |= closure.answers
@@ -101,7 +107,9 @@ class Asynchronous(Regions):
         return float(self.space.time(shared) or 0), sum(map(len, self.space.traced(shared)))
 
     def _close(self, node: Automaton, first: States, messages: int, share: Spent) -> Closure:
-        """Follow the steps that send nothing new and add nothing to a history."""
+        """Return the states that a node can reach from `first` by steps that send only `messages`
+        and add nothing to a history. All other steps become the exits of this closure.
+        """
         inbox, absent = messages & self.messages.to[node.pid], ~messages
         within, left = self.budgets.within, self.budgets.mask
         todo = sorted(state for state in first if within(state & left, share))
@@ -124,12 +132,16 @@ class Asynchronous(Regions):
         return Closure(states, messages, ways, node.signatures(states), answers)
 
     def _is_wasteful(self, state: int, others: set[int]) -> bool:
-        """Return whether the same state is in `others` with one fault fewer."""
+        """Return whether a state is redundant, because `others` contains the same state reached
+        with one fault fewer.
+        """
         refunds = self.budgets.refunds(state & self.budgets.mask)
         return bool(refunds) and any(state + refund in others for refund in refunds)
 
     def _answers(self, node: Automaton, states: States, exits: Sequence[Exit]) -> int:
-        """Return the messages that a node can send without excluding any state but crashed ones."""
+        """Return the messages that a node can send without narrowing its set of `states`: after
+        sending, it may still be in any of them, possibly by crashing.
+        """
         answers = 0
         for sent, traced, after in exits:
             if not traced and after <= states and self._crashes_to(node, after, states - after):

@@ -18,7 +18,10 @@ States = frozenset[int]
 """A set of one node's states, each a packed world without messages, history and other nodes."""
 
 COPIES = 16
-"""A node that enters a new state for each of this many duplicates is assumed to count them."""
+"""The number of duplicates of a message to try before giving up the proof.
+
+If each duplicate leads to a new state, the node is assumed to count them without bound.
+"""
 
 
 class Edge(NamedTuple):
@@ -35,7 +38,7 @@ class Edge(NamedTuple):
 
 
 class Exit(NamedTuple):
-    """An externally visible step of a node, with all states that it may lead to."""
+    """A step that sends a new message or extends the history, with the states it may lead to."""
 
     sent: int
     traced: Traces
@@ -44,9 +47,10 @@ class Exit(NamedTuple):
 
 @dataclass(eq=False, slots=True)
 class Closure:
-    """The states that a node can reach by invisible steps while `messages` may arrive.
+    """The states that a node can reach, while `messages` may arrive, without sending a new message
+    or extending the history.
 
-    answers     the messages that it can send in every state without leaving the closure
+    answers     the messages that it can send without narrowing this set of states
     signatures  the signatures that it may have sent
     """
 
@@ -84,7 +88,10 @@ class Automaton:
         return found
 
     def edges(self, state: int, inbox: int) -> list[Edge]:
-        """Return a state's edges, at least those for `inbox`. Raises Pause or Unsupported."""
+        """Return the transitions from `state`, including those that deliver a message in `inbox`.
+
+        Cached transitions for other messages may be included too. Raises Pause or Unsupported.
+        """
         tried = self._tried.get(state)
         if tried is None or inbox & ~tried:
             self._learn(state, inbox)

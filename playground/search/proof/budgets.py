@@ -9,12 +9,12 @@ from operator import add, le, sub
 from playground.search.packed.space import Space
 
 Spent = tuple[int, ...]
-"""An amount of each budget of the search, such as crashes and timers."""
+"""A count for each fault budget of the search, such as crashes and timeouts."""
 
 
 class Budgets:
-    """Budget arithmetic. A node's state holds the budgets that would remain if no other node
-    failed.
+    """Arithmetic on the fault budgets that are stored in node states. Each state holds the budgets
+    that would remain if no other node failed.
 
     mask  the bits of the budgets
     """

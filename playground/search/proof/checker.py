@@ -1,4 +1,4 @@
-"""Checks a property on all worlds of a region, once per class that it cannot distinguish."""
+"""Checks a property on a region, evaluating it once per group of indistinguishable worlds."""
 
 from __future__ import annotations
 
@@ -61,7 +61,9 @@ class RegionChecker:
         return len(self._passed) + len(self._done) + self._moving.cache_info().currsize
 
     def finds(self, shared: int, region: Sequence[Closure]) -> bool:
-        """Check the region's worlds and the single-node steps from them. Raises Pause."""
+        """Return whether a world of the region, or one node's step from it, violates the property
+        or reaches the goal. Raises Pause.
+        """
         while True:
             try:
                 return self._finds(shared, region)
@@ -69,7 +71,11 @@ class RegionChecker:
                 self._forget()
 
     def finds_in_tick(self, shared: int, steps: Sequence[Steps]) -> bool:
-        """Check a step that all nodes take together. Raises Pause."""
+        """Return whether the end of a round, which all nodes handle together, violates the
+        property.
+
+        Raises Pause.
+        """
         while self.property.kind == "between":
             try:
                 return self._any(shared, [self._looks(i, each) for i, each in enumerate(steps)])
@@ -151,7 +157,9 @@ class RegionChecker:
                     todo.append((i + 1, before | look.before, after | look.after, both))
 
     def _is_found(self, before: int, after: int) -> bool:
-        """Evaluate the property on one combination. Raises ReadSetGrew or Unsupported."""
+        """Return whether the world `before`, or the step to `after`, violates the property or
+        reaches the goal. Raises ReadSetGrew or Unsupported.
+        """
         p, space, fields = self.property, self._space, self._reads.fields
         worlds = (before, after) if p.kind == "between" else (before,)
         verdict, read = self._reads.evaluate(p, space, *worlds)

@@ -10,15 +10,15 @@ REGION = 50
 STATE = 4
 
 POLL_WORK = 50_000
-"""The work between two checks of the bounds."""
+"""The units of work between two checks of whether the prover must pause."""
 
 
 class Pause(Exception):
-    """The prover's turn is over. Its results so far stay cached."""
+    """The prover has used up its time slice. Its results stay cached for the next one."""
 
 
 class Effort:
-    """The work done, and how much is allowed so far."""
+    """A counter of the prover's work, with the limit for the current time slice."""
 
     def __init__(self) -> None:
         self.done = 0
@@ -27,7 +27,7 @@ class Effort:
         self._next_look = 0
 
     def spend(self, work: int) -> None:
-        """Count work, and raise Pause if the turn is over."""
+        """Add to the work done, and raise Pause if the limit is reached or the search must stop."""
         self.done += work
         if self.done >= self._next_look:
             self._next_look = self.done + POLL_WORK

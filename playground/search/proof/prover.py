@@ -1,4 +1,4 @@
-"""The prover, which takes turns with the breadth-first search."""
+"""The safety prover, which runs in time slices that alternate with the breadth-first search."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ HEAD_START = 1_500_000
 """The work that the prover may do before the search continues; about a second."""
 
 SHARE = 10
-"""The multiple of the search's work that the prover may do after its head start."""
+"""The units of work that the prover may do per unit of the search's work, after HEAD_START."""
 
 LEAD = 12_000_000
-"""The prover's maximum lead, because a proof may not terminate where the search does."""
+"""The most work that the prover may do beyond the search's, since a proof may never terminate."""
 
 WIDE = Widths(body=32, ghost=32, copies=16, history=32, time=32)
 """Field widths so large that memory runs out before they overflow."""
@@ -55,8 +55,10 @@ class Prover:
         return self._regions.count if self._regions else 0
 
     def take_turn(self, searched: Space, transitions: int, must_stop: Callable[[], bool]) -> None:
-        """Catch up with a search that has taken this many transitions. Turns get longer, because
-        each first repeats what the last one left unfinished.
+        """Run the prover for one time slice, sized by the work that the breadth-first search has
+        done.
+
+        Slices get longer, because each one first repeats the work that was interrupted in the last.
         """
         effort = self._effort
         work = transitions + 2 * CALL * searched.behaviour.calls
@@ -112,7 +114,10 @@ class Prover:
 
 
 def _require_fit(space: Space) -> None:
-    """Raise Unsupported if it matters when, or how often, a message arrives."""
+    """Raise Unsupported if the model has a feature that proofs do not cover, such as FIFO links.
+
+    Proofs assume that a sent message may arrive at any time and any number of times.
+    """
     faults, start = space.faults, space.start
     failures = total(faults.crashes) or faults.drops or start.down or start.crash_points
     ordered = not all(isinstance(action, Ask) for action in faults.extra)

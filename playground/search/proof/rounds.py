@@ -1,4 +1,4 @@
-"""Regions for round-based models: one for each way in which each round may begin."""
+"""Safety proofs for round-based models, with one region per possible start of a round."""
 
 from __future__ import annotations
 
@@ -20,7 +20,9 @@ Round = tuple[int, int, tuple[States, ...]]
 
 
 class Rounds(Regions):
-    """Between two ticks nodes only receive, so each is explored separately: every message arrives
+    """The search of all regions of a round-based model.
+
+    Within a round, nodes only receive, so each node is explored separately: every message arrives
     at least once, in any order, interleaved with forgeries and inputs.
     """
 

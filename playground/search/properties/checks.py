@@ -26,7 +26,9 @@ class Broken(NamedTuple):
 
 
 class _Group:
-    """Properties that are checked together, with their read mask and the values checked."""
+    """Properties that are checked together. `read` masks the bits of a world that they have read,
+    and `done` holds the masked worlds that are already checked.
+    """
 
     def __init__(self, properties: Iterable[Property]) -> None:
         self.members = list(properties)
@@ -105,7 +107,9 @@ class Checks:
         return None
 
     def _ask(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
-        """Check one world of each class that is new to some property, in the order given."""
+        """Return the first violation of the group's properties in `worlds`, or None. A property
+        skips worlds that it cannot distinguish from one it has already checked.
+        """
         if len(worlds) < BATCH or self._images(worlds[0]):
             return self._ask_each(group, worlds)
         read, done, new = group.read, group.done, dict[int, int]()

@@ -88,9 +88,11 @@ class Verdicts:
         return verdict
 
     def unknown(self, worlds: Sequence[int], columns: dict[int, list[int]]) -> list[int]:
-        """Return the index of the first world of each class that has no verdict yet.
+        """Return the indices of the worlds on which the property must still be evaluated: the first
+        of each group of indistinguishable worlds that has no cached verdict.
 
-        `columns` shares the masked worlds, last first, among properties.  All loops run in C.
+        `columns` caches the masked worlds, in reverse order, across properties. The loops use
+        built-ins for speed.
         """
         for mask, _ in self._parts:
             if mask not in columns:

@@ -29,7 +29,7 @@ CLOCK: Field = (Role, "clock")
 
 
 class _Notes:
-    """The current destination for the record of fields read."""
+    """A holder for the set that records the node fields read by the property being evaluated."""
 
     def __init__(self) -> None:
         self.fields = set[Field]()
@@ -120,7 +120,9 @@ class View:
         return space.traced(self._world)[space.behaviour.place(trace)]
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """Read the whole network, including the bits of messages that have not appeared yet."""
+        """Return the messages of this type in flight. The read set gains the whole network,
+        including messages that the search has not encountered yet.
+        """
         granted(messages, self._sees)
         self.read |= self._space.traffic
         kind, contents = messages.kind, self._space.network.contents(self._world)

@@ -112,7 +112,10 @@ class Symmetry:
         return [self._by_names(world, order) for order in self._others]
 
     def verify(self) -> Iterator[None]:
-        """Run the checks that `advance` has deferred, yielding wherever the search may stop."""
+        """Verify the symmetry on new transitions, yielding wherever the search may stop.
+
+        This does nothing for a declared symmetry; `Detected` overrides it.
+        """
         return iter(())
 
     def stop_caching(self, node: int) -> None:
@@ -169,7 +172,9 @@ class Symmetry:
         return count
 
     def _is_novel(self, world: int) -> bool:
-        """Return whether some node has a move here that it has not yet had in its current state."""
+        """Return whether this world offers a combination of node state and move that is new, and
+        record its combinations.
+        """
         space, before = self.space, len(self._tried)
         for i, body in enumerate(space.bodies):
             bits = world & space.mask(i)
@@ -180,8 +185,8 @@ class Symmetry:
         return len(self._tried) > before
 
     def _compare(self, world: int) -> None:
-        """Raise Unlike if swapping two adjacent members changes the successors or the initial
-        world.
+        """Test the symmetry in one world: swapping two interchangeable nodes must commute with the
+        moves, and leave the initial world unchanged. Raises Unlike otherwise.
         """
         after = self.space.after
         moves = [move for move in self.space.moves(world) if _is_plain(move)]
@@ -292,7 +297,9 @@ class Symmetry:
 
 
 def _is_plain(move: Move) -> bool:
-    """Exclude forgeries, and mid-step crashes, whose lost messages depend on the order of names."""
+    """Return whether a move is used to test the symmetry. Forgeries are not, nor are mid-step
+    crashes, where the order of node names determines which messages are lost.
+    """
     return not any(
         isinstance(a, Forge) or (isinstance(a, Crash) and a.after is not None) for a in move.actions
     )

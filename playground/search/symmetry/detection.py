@@ -29,8 +29,10 @@ BATCH = 200
 
 
 def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ...]:
-    """Return the largest group with no known difference, capped so that all its permutations can be
-    tried; () if it has fewer than two nodes.
+    """Return the largest group of nodes that appear interchangeable, or () if there is none.
+
+    `unlike` lists pairs that are known to differ. A group has at most SMALL nodes, so that all its
+    permutations can be tried.
     """
     groups, special = list[list[Pid]](), clients(space) | space.start.corrupt
     for pid in (pid for pid in space.pids if pid not in special):
@@ -61,8 +63,10 @@ def _alike(space: Space, a: Pid, b: Pid) -> bool:
 
 
 class Detected(Symmetry):
-    """A symmetry that repeats every transition with two adjacent members swapped. The repeats are
-    transitions too, so all permutations are eventually covered.
+    """An automatically detected symmetry, which is verified by rerunning every transition with two
+    adjacent nodes of the group swapped.
+
+    The reruns are verified in turn, so all permutations are eventually covered.
     """
 
     trials = 0
@@ -111,8 +115,8 @@ class Detected(Symmetry):
     def _reactions(
         self, i: int, body: int, action: Action, now: Instant | None
     ) -> Iterator[Reaction]:
-        """Yield the transition and, if a crash interrupts it, those with the search's other crash
-        points, because messages are sent in the order of the receivers' names.
+        """Yield node `i`'s transition on `action`. If the node has a crash point, also yield the
+        transitions for the other crash points, since renaming changes the order of its sends.
         """
         behaviour = self.space.behaviour
         yield behaviour.react(i, body, action, now)
