@@ -237,11 +237,11 @@ class ProtocolFile:
         return sibling(self.module, ending)
 
     def finish(self, world: World) -> Sequence[Action] | None:
-        """Return the actions of `finish`, if a fair run cannot do its job."""
+        """Return custom actions for the `finish` command, or None to use the fair schedule."""
         return None
 
     def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
-        """Return what to show instead of a preview, if a delivery cannot be tried out."""
+        """Return the text that replaces the preview of a delivery, or () if it can be previewed."""
         return ()
 
     def strategies(self, role: type[Role]) -> dict[str, type[Role]]:
@@ -414,7 +414,7 @@ def _are(kind: type[Any], found: object) -> bool:
 
 
 def _wronged(wrong: type[Role], base: type[Role], node: Role) -> Role:
-    """Return the node with the role `base` replaced by `wrong`, at the top or in any layer."""
+    """Return the node with its role `base` replaced by the buggy subclass `wrong`, in any layer."""
     parts = {f.name: getattr(node, f.name) for f in fields(node) if f.init}
     below = {name: part for name, part in parts.items() if isinstance(part, Role)}
     parts |= {name: _wronged(wrong, base, part) for name, part in below.items()}

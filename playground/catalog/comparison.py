@@ -69,8 +69,10 @@ class MoreLanes(msgspec.Struct, forbid_unknown_fields=True):
 
 @dataclass(frozen=True)
 class ComparisonFile:
-    """A comparison and its source. For a plain text script, `numbers` holds each step's line
-    number. With `beside`, that file supplies the steps and the first lanes.
+    """A parsed comparison file with its source text.
+
+    For a plain text script, `numbers` holds each step's line number. `beside` is the comparison
+    that this file extends, if any; it supplies the steps and the first lanes.
     """
 
     path: Path

@@ -58,7 +58,7 @@ class ProgramFile(ProtocolFile):
 
     @property
     def events(self) -> Map[str, type[Event]]:
-        """Includes the messages seen so far, each in its latest shape."""
+        """The events by name, including the latest class of each message type seen so far."""
         seen = {kind.__name__: kind for kind in self.module.program.kinds}
         return Map({**seen, **{event.__name__: event for event in self._all_events}})
 
@@ -67,10 +67,13 @@ class ProgramFile(ProtocolFile):
         return self.module.requests.pictures
 
     def _sibling(self, ending: str) -> None:
-        """The files beside a program are never imported."""
+        """Return None: a program has no bug or strategy modules, so nothing is imported."""
 
     def namesakes(self, base: type[E], name: str, fields: Collection[str] = ()) -> list[type[E]]:
-        """A program may send any message.  The class with exactly these fields comes first."""
+        """Return the event classes with this name, starting with one that has exactly these fields.
+
+        A program declares no message types, so any name and fields are accepted.
+        """
         if base is not Message:
             return super().namesakes(base, name, fields)
         return cast(list[type[E]], classes_with_fields(name, fields, self.module.program.kinds))
@@ -81,7 +84,10 @@ class ProgramFile(ProtocolFile):
         return run.actions
 
     def no_preview(self, world: World, envelope: Envelope) -> tuple[str, ...]:
-        """A preview would move the node's process ahead, and any other step would need a replay."""
+        """Return the text that replaces the preview of a delivery that has not been tried before.
+
+        A preview would change the state of the node's process, which only a replay could restore.
+        """
         node, message = world.nodes[envelope.dst], envelope.message
         if not (isinstance(node, Node) and isinstance(message, JsonMessage)) or node.stopped:
             return ()

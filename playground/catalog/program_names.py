@@ -43,6 +43,9 @@ def refuse_bare_program(path: Path) -> None:
 
 
 def allow(name: str, folder: Path = Path()) -> None:
-    """Consent to the program of a name that comes from the user and not from a file."""
+    """Permit the program in a node:WORKLOAD:PATH name to start.
+
+    Call this only for names that the user typed, not for names read from a file.
+    """
     if is_program(name):
         consent.allow(folder / split(name)[1])

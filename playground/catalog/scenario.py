@@ -131,8 +131,10 @@ class ScenarioFile(Record):
 
     @property
     def solves(self) -> str:
-        """The challenge that a run from here attempts: its installed name or its file name, without
-        the student's folders. "" if there is none."""
+        """The name of the challenge that a run of this scenario attempts, or "".
+
+        It is an installed name or a bare file name, so it does not reveal a student's folders.
+        """
         named = self.scenario.solves
         if self.scenario.challenge is not None:
             named = str(self.path.resolve())

@@ -13,7 +13,7 @@ from playground.text.errors import BadInput, unlisted
 ROOT = Path(__file__).resolve().parents[2] / "scenarios"
 LANE = re.compile(r"^[ \t]*\[\[\s*lane\s*\]\]", re.MULTILINE)
 PART = re.compile(r"^[ \t]*\[\[\s*part\s*\]\]", re.MULTILINE)
-"""Only comparisons have lanes, and only courses have parts."""
+"""Matches a [[part]] header, which identifies a file as a course."""
 
 COMPARISONS, COURSES, CHALLENGES = "compare", "courses", "challenges"
 """The folders of comparisons, courses and challenges."""
@@ -39,7 +39,7 @@ def challenges() -> dict[str, Path]:
 
 
 def installed() -> dict[str, Path]:
-    """Return the files that a solution may name: included challenges and other packages' files."""
+    """Return the bundled challenges and the scenario files of other packages, by name."""
     return challenges() | shared()
 
 

@@ -41,9 +41,7 @@ def with_ordered_sets(tree: ast.Module) -> ast.Module:
 
 
 def _iterates(function: str, call: ast.Call) -> bool:
-    """Check whether a call iterates over its arguments. `max(a, b)` does not: it returns one of
-    them.
-    """
+    """Check whether a call iterates over its arguments, like `max(xs)` but not `max(a, b)`."""
     return function in ITERATING and not (function in ("max", "min") and len(call.args) > 1)
 
 

@@ -38,7 +38,7 @@ class PlaygroundCommand(TyperCommand):
 
 
 class Opening(PlaygroundCommand):
-    """The hidden default command, which opens a name. Its usage line has no command word."""
+    """The hidden default command, which runs for `playground NAME` and opens that name."""
 
     def make_context(self, info_name: Any, args: Any, parent: Any = None, **extra: Any) -> Any:
         return super().make_context("", args, parent, **extra)

@@ -13,11 +13,14 @@ from playground.cli.table import COMMANDS
 from playground.text.errors import BadInput
 
 MAY_START = frozenset({"open", "node", "play", "export", "fuzz", "simulate", "compare", "course"})
-"""Every other command never starts a program."""
+"""The commands that may start an external program."""
 
 
 def policy_for(arguments: list[str]) -> AbstractContextManager[None]:
-    """Raises BadInput if the flag is given to a command that never starts programs."""
+    """Return a context manager that sets whether this command line may start external programs.
+
+    Raises BadInput if --allow-programs is given to a command that never starts programs.
+    """
     first = next((word for word in arguments if not word.startswith("-")), "open")
     command, flagged = first if first in COMMANDS else "open", consent.FLAG in arguments
     if command not in MAY_START:

@@ -39,7 +39,10 @@ def compared(incomplete: str) -> list[Completion]:
 
 
 def anything(incomplete: str) -> list[Completion]:
-    """Complete any name. Courses match only by full name, as short ones may be protocols."""
+    """Return shell completions for the name of anything that can be opened.
+
+    Courses match only by full name, because a short one may also be a protocol's.
+    """
     lectures = [row for row in courses.titles().items() if row[0].startswith(incomplete)]
     return [*scenario(incomplete), *compared(incomplete), *lectures]
 

@@ -23,7 +23,7 @@ FEW = 3
 
 
 def opens_directly(arguments: list[str]) -> bool:
-    """Check whether the arguments only open the menu or a name, which needs no option parsing."""
+    """Check whether a command line is empty or just a name to open, so that Typer is not needed."""
     if COMPLETING in os.environ or len(arguments) > 1 or not terminal():
         return False
     return all(

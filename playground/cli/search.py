@@ -296,7 +296,7 @@ def _print_violation(found: SearchOutcome, save: Path | None) -> None:
 
 
 def _print_coverage(found: SearchOutcome) -> None:
-    """Print the coverage gaps of the search: what it did not reach, check, forge or execute."""
+    """Print the coverage gaps of a search, such as goals never reached and lines never executed."""
     result = found.result
     if result.never_reached:
         say(f"Never reached: {listed(result.never_reached)}.", hang=2)

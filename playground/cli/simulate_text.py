@@ -172,7 +172,10 @@ def _print_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
 
 
 def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenInRun:
-    """Print how often a property was violated. Return the first bug, or else the first case."""
+    """Print how often a property was violated, and return one violation as an example.
+
+    The example is the first violation within the model's assumptions, if there is one.
+    """
     first = min(violations, key=lambda v: not v.blame.bug)
     runs, title = len(summary.outcomes), _title(summary, first.property)
     if runs > 1:

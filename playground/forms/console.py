@@ -101,10 +101,10 @@ def _offers(
     kind: type[Message],
     like: Envelope | None,
 ) -> tuple[dict[Pid, Options], Texts]:
-    """Return the options for each receiver, and the messages already delivered to those with more
-    in flight.
+    """Return the traitors' options for each receiver, and the messages already delivered.
 
-    For any other receiver, the last delivered message names the option that changes nothing.
+    If a receiver has no message in flight from the traitors, its last delivered message is shown as
+    its first option ("sent ...") instead of among the delivered messages.
     """
     step = session.state.step
     past = [*session.past(range(max(1, step - LOOKED + 1), step + 1))]

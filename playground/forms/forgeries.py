@@ -97,7 +97,10 @@ def _candidates(
 
 
 def _emptied(value: Any) -> Iterator[Any]:
-    """Yield a chain with one optional field of its last record cleared, as in an empty block."""
+    """Yield copies of a tuple of records, each with an optional field of the last set to None.
+
+    For a chain of blocks, this gives a chain that ends in an empty block.
+    """
     if type(value) is tuple and value and isinstance(last := value[-1], Record):
         for name, hint in fields_of(type(last)).items():
             if NoneType in get_args(hint):
@@ -113,9 +116,10 @@ def offered(session: Session, traitors: Iterable[Pid]) -> Sequence[Envelope]:
 
 
 def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | None:
-    """Correct the fields that the receiver checks, such as a digest, and preview the message.
+    """Return a forgery with its preview, after fixing fields that the receiver would reject.
 
-    Return None if it needs a signature that the sender cannot produce.
+    An example is a digest that must match the value. Return None if the message needs a signature
+    that the sender cannot produce.
     """
     message = envelope.message
     try:
@@ -131,7 +135,7 @@ def _corrected(session: Session, state: State, envelope: Envelope) -> Forgery | 
 
 
 def _moved(original: Message | None, message: Message) -> int:
-    """Count the numeric fields that differ, such as the round or sequence number."""
+    """Count the numeric fields, such as a round number, that differ from the original message."""
     return sum(_is_place(new) for _, new in _differing(original or message, message))
 
 

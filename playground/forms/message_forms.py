@@ -75,9 +75,10 @@ def receivers_of(session: Session, kind: type[Event] | None) -> list[Pid]:
 def _ends(
     session: Session, kind: type[Event] | None, values: Values, meant: bool
 ) -> tuple[Pid, list[Pid]]:
-    """Return the sender and receivers: the chosen ones, unless no chosen receiver handles the kind.
+    """Return the sender and the receivers to preselect in the forge form.
 
-    If `meant`, the form copies a message and keeps its receiver.
+    The user's choice is kept unless none of its receivers handles this kind of message. It is
+    always kept if `meant` is set, which means that the form copies an existing message.
     """
     receivers = receivers_of(session, kind)
     src, dsts = values.get("src", ""), split(values.get("dst", ""))

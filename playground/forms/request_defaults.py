@@ -18,8 +18,10 @@ from playground.views.hues import PAYLOADS
 
 
 def usual_request(session: Session, pid: Pid) -> Input | None:
-    """Return the input that the node is waiting for, the next one of its program, or its first one
-    in the workload. A node without any takes another node's.
+    """Return the default input for a node in the request form, or None.
+
+    In order of preference: an input that the node is waiting for, the next in its client program,
+    its first in the workload, or another node's from the workload.
     """
     world = session.world
     program = world.programs.get(pid)
@@ -33,7 +35,7 @@ def usual_request(session: Session, pid: Pid) -> Input | None:
 
 
 def with_unused_value(session: Session, field: FormField) -> FormField:
-    """Replace a letter that a recent request carried, so that requests can be told apart."""
+    """Return the field with a default value, such as B after A, that no recent request has used."""
     requests = session.state.requests
     if field.name not in PAYLOADS or field.choices or not re.fullmatch("[A-Za-z]", field.value):
         return field
@@ -48,5 +50,5 @@ def with_unused_value(session: Session, field: FormField) -> FormField:
 
 
 def _decides_once(session: Session) -> bool:
-    """In single-shot agreement a repeated request is a retry, which keeps its value."""
+    """Check whether the protocol decides only once, so that a repeated request is a retry."""
     return any((rule := reply_rule(e)) and rule.final for e in session.protocol.events.values())

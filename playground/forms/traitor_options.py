@@ -170,7 +170,10 @@ def _meant(flights: Sequence[InFlightMessage], like: Envelope | None) -> InFligh
 
 
 def _together(options: Sequence[Options]) -> Options:
-    """Combine several traitors' options. Each sends its message unless it would be rejected."""
+    """Merge the options of several traitors for one receiver, by name.
+
+    In a merged option, each traitor sends its message unless the receiver would reject it.
+    """
     found: Options = {}
     for name, option in (pair for own in options for pair in own.items()):
         if option.lines and not option.effect.startswith("✗"):

@@ -1,1 +1,1 @@
-"""Grading a class. Submissions are untrusted: they run no code and never decide the goal."""
+"""Grades solutions of challenges. A submission is untrusted: it can't run code or set the goal."""

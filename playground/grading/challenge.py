@@ -54,7 +54,7 @@ BUDGET = {
 ANY_VIOLATION = "a property is violated"
 
 COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
-"""Assumptions that a solution may violate, within the budget of the faults that do so."""
+"""The assumptions that a solution may violate, as long as it stays within the fault budget."""
 
 
 class Grade(NamedTuple):
@@ -163,7 +163,7 @@ class Task:
         return Grade(moves, par, wrong, reached is not None)
 
     def prove(self) -> Grade | None:
-        """Return the grade of a shortest solution, or None if the search finds none."""
+        """Search for a shortest solution and return its grade, or None if the search finds none."""
         session = _begun(self.file)
         found = pursue(session, self.request)
         if found.result.violation is None:
@@ -177,7 +177,10 @@ class Task:
         return session.state.step if reached is None and self._is_stuck(session) else reached
 
     def _first_goal_step(self, session: Session, since: int) -> int | None:
-        """Check the goals that single states decide. States before `since` are known to fail."""
+        """Return the first step from `since` on whose state meets the challenge's goal, or None.
+
+        Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
+        """
         states = _states(session, since)
         if self.request.verb == "way":
             holds = read_condition(session, self.request.what).holds
@@ -188,7 +191,7 @@ class Task:
         return min((b.step for b in session.state.broken if b.property in names), default=None)
 
     def _is_stuck(self, session: Session) -> bool:
-        """Check whether a liveness property that is to be broken can no longer be reached."""
+        """Check whether a liveness property named in the goal is blocked or livelocked."""
         if self.request.verb != "search":
             return False
         liveness = {p.name for p in session.properties if p.kind == "eventually"}
@@ -223,8 +226,10 @@ class Task:
             yield f"its strategies forge {forged} of their messages, and the limit is {limit}"
 
     def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
-        """Yield a reason for each step that the search for the par would never take, such as ending
-        a round before its messages arrive. With Byzantine nodes, only they may forge.
+        """Yield an error for each step that the rules of a challenge forbid.
+
+        A solution may take only steps that the search could take. For example, it may not end a
+        round before its messages arrive, and if there are Byzantine nodes, only they may forge.
         """
         traitors = self.limits["traitors"] or self.start.world.corrupt
         allowed = COUNTED if traitors else COUNTED | {"auth"}
@@ -249,19 +254,26 @@ def _states(session: Session, since: int) -> Iterator[State]:
 
 
 def _budget(line: str) -> str:
-    """Return the bound that limits a line, or "". A replay to another receiver is a forgery."""
+    """Return the name of the fault budget that a command counts against, or "".
+
+    Replaying a message to a different receiver counts as a forgery.
+    """
     verb = line.split()[0]
     return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
 
 
 def _is_move(line: str) -> bool:
-    """Check whether a line is a move. A crash within a step is part of that step's move."""
+    """Check whether a command counts towards the length of a solution.
+
+    A crash in the middle of a step does not count separately from that step.
+    """
     return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
 
 
 def _crashes_after_all(session: Session, first: int, last: int) -> int:
-    """Count the mid-step crashes after `first` that suppress no effect. They are ordinary crashes,
-    and so count as moves.
+    """Count the mid-step crashes after step `first` that let the handler perform all its effects.
+
+    Such a crash equals an ordinary crash after the step, so it counts as a separate move.
     """
     history, count = session.history, 0
     for step, result in history.walk(first + 1, last):

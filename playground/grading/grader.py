@@ -20,15 +20,16 @@ from playground.text.english import quantity
 from playground.text.errors import BadInput, shortened
 
 PROOF_FACTOR = 3
-"""The search for a par may use this multiple of a solution's time and memory."""
+"""The factor on the time and memory limits when searching for a challenge's shortest solution."""
 
 MAX_REASON = 400
 """The maximum length of a reason, which may quote a submission's lines of any length."""
 
 
 def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> list[Row]:
-    """Return a row for each submission; without any, prove the par of `challenge`.
+    """Return a gradebook row for each submission.
 
+    Without submissions, verify the par of `challenge`: the stated length of its shortest solution.
     Raises BadInput only for a mistake in `challenge`.
     """
     with closing(Worker()) as worker:
@@ -43,7 +44,10 @@ def grade(submissions: Sequence[Submission], challenge: str, limits: Limits) -> 
 
 
 def warnings(rows: Sequence[Row]) -> list[str]:
-    """Warn about challenges among the arguments: a shell pattern may have matched a student's."""
+    """Return a warning for each challenge file among the arguments that was used for grading.
+
+    A shell pattern may have matched a student's edited copy of the challenge.
+    """
     given = {row.file for row in rows if row.kind == "challenge"} - scenarios.installed().keys()
     judged = Counter(row.judged_by for row in rows if row.kind == "solution")
     return [
@@ -62,7 +66,10 @@ class _Grader:
         self._given: list[Challenge] = []
 
     def by_named_challenges(self, submissions: Sequence[Submission]) -> list[Row]:
-        """Prove the challenges among the arguments first: any solution may name them."""
+        """Grade each submission against the challenge that it names.
+
+        Challenge files among the arguments are verified first, so that solutions can refer to them.
+        """
         proofs = {each: self._as_challenge(each) for each in submissions if each.may_be_challenge}
         return [proofs.get(each) or self.judge(each, None) for each in submissions]
 
@@ -112,7 +119,10 @@ class _Grader:
         self._worker.run(partial(jobs.prepare, challenge), limits)
 
     def _named(self, file: str, solves: str) -> Challenge:
-        """Look `solves` up among installed and given challenges. It is never opened as a path."""
+        """Return the installed or given challenge that a submission's `solves` key names.
+
+        The name is untrusted, so it is never opened as a path. Raises BadInput.
+        """
         if not solves:
             raise BadInput(f"{file} does not name a challenge; give one with --challenge")
         for name, path in self._installed.items():

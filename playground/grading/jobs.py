@@ -1,6 +1,7 @@
-"""What the worker process does with a file: read it, replay it or prove its par.
+"""The jobs of the grading worker: parse a file, replay a solution, or verify a challenge's par.
 
-The engine is imported inside the functions, because the parent process only names them.
+The engine is imported inside the functions, so that the parent process can refer to them without
+loading it.
 """
 
 from __future__ import annotations

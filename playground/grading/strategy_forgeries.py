@@ -18,7 +18,7 @@ from playground.values import Map, replace
 
 
 def count_forgeries(history: History, first: int, last: int) -> int:
-    """Count the messages forged after step `first` by strategies that were chosen since."""
+    """Count the messages forged after step `first` by Byzantine strategies assigned since then."""
     honest: dict[Pid, Role] = {}
     forged: dict[int, int] = {}
     world = history.at(first).world

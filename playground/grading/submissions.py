@@ -27,7 +27,10 @@ STUDENT = (
     re.compile(r"(?!20\d\d-(?:20)?\d\d )\d+-\d+ - (.+?) ?- "),  # Brightspace; not an academic year
 )
 CANVAS = re.compile(r"(.+?)_(?:LATE_|late_)?\d{3,}_(?!20\d\d_)(?=\d{3,}_)")
-"""Course names such as cs_451_2026_fall look alike, so folders and years are excluded."""
+"""Matches the student's name and IDs at the start of a file name from the Canvas platform.
+
+A year is not accepted as an ID, because course names such as cs_451_2026_fall look similar.
+"""
 
 
 class Submission(NamedTuple):
@@ -38,7 +41,7 @@ class Submission(NamedTuple):
 
     @property
     def may_be_challenge(self) -> bool:
-        """A shell expands patterns into arguments, so rule out students' paths, too."""
+        """Whether the file may serve as a challenge: an argument whose path names no student."""
         return self.explicit and not student(self.file)
 
 
@@ -91,10 +94,10 @@ def _matches(argument: str) -> list[Path] | None:
 
 
 def _handed_in(entry: Path, skipped: list[Path]) -> list[Path]:
-    """Return the files at or below `entry`, except for attachments to a TOML file.
+    """Return the files to grade at or below `entry`, and add the others to `skipped`.
 
-    A folder may hold one student's files or those of a whole class. In doubt a file is kept, so
-    that no student is missing from the gradebook.
+    If a student has exactly one TOML file, that student's other files are skipped as attachments.
+    Otherwise all are kept, so that no student is missing from the gradebook.
     """
     files = sorted(_below(entry)) or [entry]
     solutions = Counter(_owner(file) for file in files if _is_toml(file))
@@ -104,7 +107,10 @@ def _handed_in(entry: Path, skipped: list[Path]) -> list[Path]:
 
 
 def _owner(file: Path) -> str | Path:
-    """Return the platform's label with its ID, since names are not unique, or else the folder."""
+    """Return a key for the student who submitted a file.
+
+    It is the name and ID that the learning platform put into the path, or else the file's folder.
+    """
     label = _label(file)
     return label[0] if label else file.parent
 

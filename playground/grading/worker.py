@@ -28,8 +28,10 @@ COMMAND = f"import sys; sys.path[:] = sys.argv[1:]; import {__name__} as w; w.se
 POLL_SECONDS = 0.02
 
 WALL_FACTOR = 10
-"""Limits count CPU time, so that a busy machine changes no grade. A job that only waits is stopped
-after this multiple of its limit."""
+"""The wall-clock time that a job may take, as a multiple of its CPU time limit.
+
+Limits count CPU time so that a busy machine changes no grade. This stops a job that only waits.
+"""
 
 
 class Limits(NamedTuple):

@@ -84,7 +84,7 @@ class Journal:
         return new
 
     def script(self, done: int, first: int) -> None:
-        """Record that `done` script steps are executed, the last one after session step `first`."""
+        """Record that `done` script steps have run; the last began after session step `first`."""
         self._write(f"{SCRIPT}{done} {first}")
 
     def join(self, first: int) -> None:

@@ -34,8 +34,9 @@ from playground.values import replace, text
 
 
 class Move(NamedTuple):
-    """One user command, or a group that is read again from the files (`scripted`): a script step
-    or, without a script, the workload.
+    """A unit of replay: one user command, or the commands of one script step or of the workload.
+
+    The latter are `scripted`: they are read again from the edited files.
     """
 
     start: Position
@@ -172,7 +173,7 @@ class Replay:
                 made.append((Move(move.start, [last]), first, outcome))
 
     def _outcome(self, old: Position) -> Outcome | None:
-        """Find an old moment in the new run; None if no move has reached it yet."""
+        """Map a position in the old run to the new run. Return None if it is not replayed yet."""
         if not old.step:
             return Outcome(Position(self.session.history.branches[0], 0))
         made = self._made[old.branch]
@@ -237,7 +238,10 @@ class Replay:
 
 
 def _only_travels(move: Move) -> bool:
-    """Check whether a move to a known step is navigation, unlike a bookmark or an idle `finish`."""
+    """Check whether a move that added no step is an undo, redo or goto.
+
+    The alternative is a command that stays in place, such as a bookmark.
+    """
     return move.start != move.end or isinstance(move.entries[0].command, c.GoToCommand)
 
 

@@ -118,7 +118,7 @@ def _lock_file() -> Path:
 
 
 def _hold(path: Path) -> None:
-    """Lock the file.  The OS releases the lock even if the process is killed."""
+    """Lock the file to signal that the lecture is running. The lock ends with the process."""
     if path in _locks:
         return
     descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)

@@ -107,16 +107,17 @@ class Playback:
 
     @property
     def began(self) -> int:
-        """The last session step before the current one at which a script step ended, or 0."""
+        """The latest earlier session step at which a script step ended, or 0 if there is none."""
         here = self.session.history.step
         return max((step for step in self._ends if step < here), default=0)
 
     @property
     def before(self) -> int:
-        """The session step that going back in the script leads to.
+        """The session step to return to when the user goes back one step in the script.
 
-        That is the end of the current script step if more was done since, and otherwise the end of
-        the previous one. It equals the current step if the script step only narrates or asks.
+        If the user took steps after the current script step, it is the end of that script step.
+        Otherwise it is the end of the previous one, which is the current session step if the script
+        step has no commands.
         """
         here = self.session.history.step
         *earlier, last = 0, *self._ends

@@ -52,5 +52,9 @@ def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]
 
 
 def _ahead(wanted: str) -> Schedule:
-    """Return a fair schedule that stops at a cycle, except for a field, which may keep counting."""
+    """Return the fair schedule with which to look ahead for a condition.
+
+    It stops when the run repeats itself, unless the condition is on a field: a counter may still
+    reach the value.
+    """
     return FairSchedule() if "." in wanted else FairRun()

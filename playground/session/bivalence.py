@@ -57,8 +57,9 @@ class BivalentSchedule:
         return _of_session(state, move) if isinstance(move, Deliver) else move
 
     def _next_turn(self, state: State) -> tuple[Move, ...]:
-        """Plan the next node's step, with any steps needed before it. Return () if no node can
-        step, or if no explored path stays bivalent.
+        """Return the next node's step in round-robin order, after any steps that keep it bivalent.
+
+        Return () if no node can step, or if no explored path stays bivalent.
         """
         self._turns = self._turns or deque(state.world.rules.pids)
         world = _without_held(state)
@@ -77,7 +78,10 @@ class BivalentSchedule:
 
 
 def bivalent(world: World, futures: int = 100) -> bool:
-    """Check whether two random continuations decide differently. True is certain; False is not."""
+    """Check whether two different values can still be decided, by sampling random continuations.
+
+    A result of False may be wrong, because the samples can miss an outcome.
+    """
     first = None
     for seed in range(futures if decisions(world.rules.observed) else 0):
         outcome = _outcome(world, Random(seed))
@@ -88,9 +92,7 @@ def bivalent(world: World, futures: int = 100) -> bool:
 
 
 def _outcome(world: World, random: Random) -> tuple[Any] | None:
-    """Return the first decision under random delivery, with timers firing only when none is
-    possible.
-    """
+    """Return the first decision of a random run that fires timers only if no message can arrive."""
     seen = decisions(world.rules.observed)
     for _ in range(FAR):
         if decided := sorted((next(iter(d)) for o in seen for _, d in world.seen(o)), key=repr):

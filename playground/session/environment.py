@@ -27,8 +27,9 @@ def owed(world: World) -> list[Ask]:
 def unsubmitted(
     history: History, workload: Sequence[protocol.Ask]
 ) -> Generator[None, None, list[Ask]]:
-    """Return the workload's requests of kinds that the run has not seen yet. After a fault, return
-    none: further requests could hide its effect.
+    """Return the requests of the default workload whose kind has not been submitted in this run.
+
+    Return [] if the run contains a fault, because further requests could hide its effect.
     """
     asks = [Ask(pid, first, tuple(then)) for pid, first, *then in workload]
     asks = [ask for ask in asks if not isinstance(ask.input, Oracle)]

@@ -95,9 +95,9 @@ class DeliveryBatch:
         return self._start.ticked
 
     def pause(self) -> int:
-        """Return the step before which another batch is not worth starting.
+        """Return the earliest step at which to try another batch after this one ends.
 
-        Starting one costs about one ordinary step for every few messages in flight.
+        Starting a batch costs about one ordinary step for every few messages in flight.
         """
         return self.step + len(self.flights) // 4
 

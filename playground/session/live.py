@@ -21,10 +21,10 @@ from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction
 
 BUSY = 16
-"""The message delays per node after which endless traffic stops postponing timers."""
+"""The message delays, per node, after which a timer fires even though messages keep arriving."""
 
 BACKLOG = 2
-"""The backlog messages per node that are delivered between two timers."""
+"""The number of long-delayed messages, per node, that are delivered between two timeouts."""
 
 
 def needs_perfect_detector(properties: Iterable[Property]) -> bool:
@@ -96,7 +96,10 @@ class Steady:
 
 
 def _when_quiet(state: State) -> SessionAction | None:
-    """Let time pass until something happens."""
+    """Choose the action when no message can arrive: fire a timer, advance time or end the round.
+
+    Return None if nothing would change.
+    """
     if state.world.rules.model.timing == "async":
         return _earliest(state, enabled_timers(state))
     action = when_idle(state)
@@ -137,7 +140,10 @@ def _recent(state: State) -> MessageAction | None:
 
 
 def _between_backlog(state: State) -> Fire | None:
-    """Fire the next timer once the backlog has had its share of the steps since the last one."""
+    """Fire the next timer if enough long-delayed messages have arrived since the last timeout.
+
+    The threshold is BACKLOG messages per node. Below it, return None.
+    """
     share = (state.step - state.clock.step) - (state.keys - state.clock.keys)
     return (
         _earliest(state, enabled_timers(state))
@@ -147,7 +153,10 @@ def _between_backlog(state: State) -> Fire | None:
 
 
 def _starved(state: State, depth: int) -> Fire | None:
-    """Return a timer that has been running since the run had this causal depth."""
+    """Fire the earliest of the timers started at or before this causal depth, or return None.
+
+    This keeps endless message traffic from postponing a timer forever.
+    """
     running = state.clock.running
     return _earliest(
         state, [t for t in enabled_timers(state) if t in running and running[t].depth <= depth]

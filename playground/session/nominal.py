@@ -36,8 +36,10 @@ class Countdown(Record):
 
 
 class NominalClock(Record):
-    """A clock for worlds without one.  It advances only when a timer fires, so messages are faster
-    than any timeout and only the ratios of durations matter.
+    """A simulated clock for untimed models.
+
+    It advances only when a timer fires, so messages are faster than any timeout and only the
+    ratios of durations matter.
 
     started  timers started so far
     step     the step at which a timer last fired

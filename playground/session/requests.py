@@ -46,7 +46,10 @@ Requests = tuple[ClientRequest, ...]
 def after_input(
     requests: Requests, pid: Pid, asked: Input, decisions: Iterable[tuple[Pid, Output]]
 ) -> Requests:
-    """Add a request, which one of the earlier `decisions` may already answer."""
+    """Return the request list with a new request added.
+
+    If one of the earlier `decisions` already answers the request, it is recorded as answered.
+    """
     new = ClientRequest(pid, asked)
     for node, output in decisions:
         if (rule := reply_rule(output)) and rule.final and _matches(new, node, output, rule):
@@ -107,7 +110,10 @@ def _matches(request: ClientRequest, pid: Pid, output: Output, rule: ReplyRule) 
 
 
 def _by_default(requests: Requests, pid: Pid, output: Output) -> list[int]:
-    """Pick the oldest pending request at the node, preferring one that shares field values."""
+    """Guess which request a decision answers, for outputs that declare no reply rule.
+
+    Choose the node's pending request with the most equal field values; on a tie, prefer the oldest.
+    """
     if not isinstance(output, Decision):
         return []
 

@@ -175,7 +175,7 @@ class FaultSource:
         return int(self.draw() * bound)
 
     def pass_over(self, lots: int) -> None:
-        """Skip `lots` draws. Each draw takes two 32-bit words from the generator."""
+        """Advance the random generator as if `lots` numbers had been drawn, each of 64 bits."""
         self._bits(64 * lots)
 
     def of_node(self, state: Present) -> SessionAction | None:
@@ -314,7 +314,10 @@ class RandomSchedule:
         return None if key == STUCK else key
 
     def _look(self, state: Present, forever: bool) -> None:
-        """Add new messages to the list. If `forever` is set, undeliverable ones become STUCK."""
+        """Add newly sent messages to the list from which deliveries are drawn.
+
+        If `forever` is set, undeliverable messages will stay so, and are listed as STUCK.
+        """
         flights, known = state.flights, self._known
         new = [*range(known, state.keys)] if known else [f.key for f in state.in_flight()]
         self._known = state.keys
@@ -330,9 +333,9 @@ class RandomSchedule:
 
 
 def stays(world: WorldView) -> bool:
-    """Check whether an undeliverable message stays so until a recovery or a heal.
+    """Check whether, in this model, only a recovery or a heal can unblock a blocked message.
 
-    That is not so if it may be waiting for older messages, or if it is eventually lost.
+    This is false with FIFO links, rounds, bounded delays or bounded link capacity.
     """
     model = world.rules.model
     loose = not model.fifo and model.timing != "rounds" and model.delay is None

@@ -387,7 +387,10 @@ class Session:
         return FairSchedule()
 
     def _resumed(self, new: FairSchedule | LiveSchedule) -> Schedule:
-        """Prefer an equivalent schedule that led here: a new one scans all messages in flight."""
+        """Return the previous schedule if it equals `new` and stopped at this state, or else `new`.
+
+        Reusing it saves time, because a new schedule first scans all messages in flight.
+        """
         old, state = self._last_run or (new, None)
         same = isinstance(old, type(new)) and old.seed == new.seed
         return old if same and state is self.state else new

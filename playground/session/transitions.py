@@ -316,8 +316,9 @@ def _launch_copy(state: State, flight: InFlightMessage, origin: str) -> State:
 
 
 def _forget_lost(state: State, lost: tuple[Envelope, ...]) -> tuple[State, list[Envelope]]:
-    """Remove lost messages from flight. Also return the others, which were lost when they were
-    sent.
+    """Remove the `lost` messages from those in flight, and return the new state.
+
+    Also return the lost messages that were never in flight, because they were lost on sending.
     """
     gone = list(lost)
     flights = state.flights

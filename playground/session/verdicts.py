@@ -40,16 +40,16 @@ LIVE_STEPS = 1_000
 """The length of the live run that is tried when the fair run is inconclusive."""
 
 STORM = 20
-"""The rounds of timers after which a fair run counts as an endless series of spurious timeouts."""
+"""The number of rounds of timeouts after which a fair run is assumed to hold endless elections."""
 
 DISCARDS = 40
-"""The discarded steps after which a fair run gives up, because its retries keep failing."""
+"""The number of handler failures in a tampered run after which the fair schedule gives up."""
 
 MEMORY = 2_000
 """The number of recent steps that are searched for a cycle."""
 
 IN_FLIGHT = 50_000
-"""The cycle search's budget in messages. With thousands in flight, no state recurs soon."""
+"""The total number of in-flight messages to examine when searching past states for a cycle."""
 
 
 T = TypeVar("T")
@@ -106,7 +106,10 @@ def verdicts(
 def _reached_with_inputs(
     state: State, goals: tuple[Property, ...], requests: list[Ask]
 ) -> Incremental[set[str]]:
-    """Return the goals that a stalled fair run reaches after these requests and all owed inputs."""
+    """Return the goals that a stalled run would reach if users submitted further inputs.
+
+    These are `requests` and the inputs that users must eventually give, such as releasing a lock.
+    """
     monitor, names = Monitor(goals, state.world.rules.observed), {p.name for p in goals}
     reached: set[str] = set()
     last = state.step + FAIR_STEPS

@@ -95,7 +95,10 @@ def _lines(session: Session, actions: Iterable[Action]) -> Iterator[str]:
 
 
 def _pause(session: Session) -> str:
-    """Return a line without effect, after which a crash point refers to the next step."""
+    """Return a command that changes nothing, to separate a crash from the preceding step.
+
+    Without it, a mid-step crash would interrupt that step instead of the node's next one.
+    """
     cuts = session.world.cuts
     return spell(session.state, Cut(cuts)) if cuts else "heal"
 

@@ -290,8 +290,10 @@ def as_bad_input(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
 def _begun(
     session: Session, properties: Iterable[Property], first: Iterable[Action]
 ) -> tuple[World, tuple[NodeStep, ...]]:
-    """Apply `first` to the current world, observing what the properties see. Return the new world
-    and its node steps.
+    """Return the world in which a search starts, and the node steps that led to it.
+
+    It is the current world, with the observations that the properties need, after the actions
+    `first`.
     """
     world = _observing(session.world, properties)
     node_steps: tuple[NodeStep, ...] = ()
@@ -302,7 +304,10 @@ def _begun(
 
 
 def _observing(world: World, properties: Iterable[Property]) -> World:
-    """Add the observations that these properties need to a world. New ones start empty."""
+    """Return the world, set up to record the events that these properties examine.
+
+    Records that the world did not keep before start empty.
+    """
     rules = world.rules
     new = dict.fromkeys(o for p in properties for o in p.sees if o not in rules.observed)
     if not new:

@@ -65,8 +65,10 @@ def forged(session: Session, corrupt: Collection[Pid]) -> Iterator[Envelope]:
 def _in_instances(
     seen: Collection[Envelope], corrupt: Collection[Pid], candidates: Candidates
 ) -> Iterator[Envelope]:
-    """Yield forgeries for keyed layers, such as slots. Each instance gets variants of what the
-    Byzantine node sends to it or, if that has no such kind, of what others send.
+    """Yield forgeries for layers with many instances, such as one per log slot.
+
+    They are variants of the messages that the Byzantine node sent to each instance in honest runs.
+    For a message kind that it did not send there, other nodes' messages are used.
     """
     usual = {(e.src, e.dst, e.path, type(e.message)) for e in seen}
     for e in (e for e in seen if e.dst not in corrupt):
@@ -160,8 +162,9 @@ class Candidates:
         return self._values[kind, depth]
 
     def _known(self, kind: Any) -> Iterable[Any]:
-        """Return the observed values of a type. An untyped field without any uses those of all
-        others.
+        """Return the values of a type that were observed in honest runs.
+
+        For an untyped field with no observed value, return those of all untyped fields.
         """
         return (
             self._seen.get(kind) or (isinstance(kind, UntypedField) and self._seen.get(Any)) or ()
@@ -187,7 +190,7 @@ class Candidates:
             yield from (values[i] for values in changed if i < len(values))
 
     def _others(self, kind: Any, depth: int) -> Iterable[Any]:
-        """Return values of a type that need not have been observed."""
+        """Return candidate values derived from the type itself, such as an integer not yet seen."""
         origin, args = get_origin(kind), get_args(kind)
         if origin is Annotated:
             return self._pids if "pid" in args[1:] else self.values(args[0], depth)

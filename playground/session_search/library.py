@@ -119,7 +119,7 @@ def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Drive
 
 
 class _Imported(ProtocolFile):
-    """A protocol whose set-up comes from Python, and so may hold any value, modules included."""
+    """A protocol module passed to `search`, whose set-up arguments may be any Python values."""
 
     def _argument(self, name: str, given: Any, kind: Any) -> Any:
         if isinstance(given, str | list | dict) and kind not in (None, Any):

@@ -74,7 +74,10 @@ def answer(session: Session, request: SearchRequest, found: SearchOutcome) -> Se
 
 
 def _led(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
-    """Check whether the path was constrained by a waypoint or, in rounds, by early inputs."""
+    """Check whether the search for a showpiece was guided, so that a shorter path may exist.
+
+    It is guided if it goes through a waypoint (`via`), or submits inputs in a round-based model.
+    """
     in_rounds = session.world.rules.model.timing == "rounds"
     asked = any(isinstance(action, Ask) for action in found.actions)
     return piece.via is not None or (in_rounds and asked)
@@ -206,7 +209,7 @@ class Trail:
         return self.first + len(self.answer.sentences)
 
     def at(self, session: Session) -> int | None:
-        """Return how many steps of the path are done, or None if the session is off the path."""
+        """Return how many steps of the path the session has taken, or None if it diverged."""
         history = session.history
         here = history.branch is self.branch and self.first <= history.step <= self.last
         return history.step - self.first if here else None

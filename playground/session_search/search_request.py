@@ -60,13 +60,13 @@ BOUNDS = {
     "seed": "seed of the random runs",
 }
 BUDGETS = tuple(BOUNDS)[:9]
-"""The bounds that limit each run. The others limit the search."""
+"""The names of the bounds on a single run, such as crashes, rather than on the search effort."""
 
 COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts", "seed")
 """The bounds that can't be "any"."""
 
 SOON = 100_000
-"""The state bound of the search for a showpiece's waypoint."""
+"""The maximum number of states to explore when looking for a showpiece's waypoint (`via`)."""
 
 SECONDS = 20
 MEMORY = 500_000_000
@@ -149,10 +149,10 @@ def _asked_first(
     options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOutcome:
-    """Search for a showpiece with all inputs submitted before the first round.
+    """Search for a showpiece (a notable situation), submitting all inputs before the first round.
 
-    Round-based protocols start from their inputs, and a path that omits or delays them may be
-    shorter but shows less. Only if that fails may inputs come at any time.
+    In a round-based protocol, a path that omits or delays inputs may be shorter but is less
+    instructive. If this search fails, search again with inputs allowed at any time.
     """
     wanted, began = goal(session, request), monotonic()
     here = path_to(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
@@ -186,8 +186,10 @@ def _via_waypoint(
     options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> SearchOptions:
-    """Return options that start from the showpiece's waypoint (`via`). Leave them unchanged if the
-    showpiece already holds or the waypoint is not found quickly.
+    """Return search options that first lead to the showpiece's intermediate condition (`via`).
+
+    Return the options unchanged if the showpiece already holds, or if that condition is not reached
+    within SOON states.
     """
     piece, bounds = session.protocol.showpieces[request.what], options.bounds
     if piece.via is None:

@@ -1,6 +1,7 @@
-"""Repeats a search with the derived forgeries, so that a protocol's own list hides no attack.
+"""Repeats a search with forgeries derived from honest runs, in addition to the protocol's own list.
 
-The list comes first because it is short enough for deep searches and proofs.
+A hand-written list may miss an attack. It is still searched first, because it is short enough for
+deep or exhaustive searches.
 """
 
 from __future__ import annotations
@@ -18,9 +19,10 @@ STATES = 200_000
 """The default bound of the second pass.  Derived forgeries are often too many to exhaust."""
 
 TOLERATED_WORK = 100_000
-"""The budget in states times forgeries, when the model tolerates the Byzantine nodes. No violation
-is expected to end such a pass early, so it would otherwise turn every quick proof into a long
-search.
+"""The limit on states times forgeries in the second pass, if the Byzantine nodes are tolerated.
+
+Such a pass is not expected to stop early at a violation, so without a limit it would turn every
+quick search into a long one.
 """
 
 FIRST_SHARE = 0.8

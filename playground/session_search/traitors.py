@@ -38,8 +38,9 @@ def choices(
 
 
 def _some(session: Session, pids: Sequence[Pid], number: int) -> Iterator[tuple[Pid, ...]]:
-    """Yield every set of at most `number` nodes, largest first. Smaller sets are needed because
-    forgeries do not cover all honest behaviour.
+    """Yield every set of at most `number` nodes to corrupt, largest first.
+
+    Smaller sets are searched too, because forgeries can't imitate everything an honest node does.
     """
     if number > len(pids):
         raise BadInput(f"can't corrupt {number} nodes; there are only {len(pids)}")
@@ -72,7 +73,7 @@ def forgeable(session: Session, traitors: tuple[Corrupt, ...] = ()) -> tuple[Env
 def unlisted(
     session: Session, corrupt: Collection[Pid], listed: Iterable[Envelope]
 ) -> tuple[Envelope, ...]:
-    """Return the derived forgeries that the protocol's own list leaves out."""
+    """Return the forgeries derived from honest runs that the protocol does not list itself."""
     known = set(listed)
     return tuple(e for e in forged(session, corrupt) if e not in known) if offers(session) else ()
 

@@ -258,9 +258,10 @@ class SideBySide:
         return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
 
     def _meant(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
-        """Expand a command's `$words` for a lane. `keys` locate the command in the file.
+        """Return the commands that a script line stands for in a lane, expanding `$variables`.
 
-        A command that is a single `$word` may expand to any number of commands.
+        A line that is a single variable may expand to any number of commands. `keys` locate the
+        line in the file, for errors.
         """
         for word in re.findall(r"\$(\w+)", line):
             if word not in lane.words:

@@ -63,7 +63,7 @@ def take_turn(
 
 
 class _Lanes:
-    """A turn in progress."""
+    """The state of a command or script step that is being executed in all lanes."""
 
     def __init__(self, sessions: Mapping[str, Session], turn: Turn) -> None:
         self._sessions = sessions

@@ -1,4 +1,4 @@
-"""The messages of one lane of a comparison, for a lecture that has left its script."""
+"""Lists the messages in flight in one lane of a comparison, for unscripted parts of a lecture."""
 
 from __future__ import annotations
 

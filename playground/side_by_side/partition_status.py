@@ -69,9 +69,10 @@ class PartitionStatus:
 
 
 def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
-    """Return the named final status of each phase: before a partition, on each side, and after it.
+    """Return a name and the last status for each phase of a partition.
 
-    A phase is omitted until it has seen an invocation or a response.
+    The phases are the time before it, each of its sides, and the time after it. A phase without any
+    request or reply is omitted.
     """
     ends: list[PartitionStatus] = []
     for now in statuses:

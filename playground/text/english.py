@@ -12,7 +12,7 @@ def listed(words: Iterable[str]) -> str:
 
 
 def quantity(number: int, what: str) -> str:
-    """Format a count, as in "1 message" or "2 messages"."""
+    """Format a number with its noun, as in "1 message" or "2 messages"."""
     return f"{number} {what}{'' if number == 1 else 's'}"
 
 

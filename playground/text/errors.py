@@ -62,7 +62,10 @@ def unknown(what: str, name: str, known: Iterable[str]) -> str:
 
 
 def unlisted(what: str, name: str, known: Iterable[str], ending: str = "") -> str:
-    """Describe an unknown catalog name. `ending` is the suffix of files that are also valid."""
+    """Return the error message for an unknown protocol or scenario name, with a suggestion.
+
+    `ending` is the file suffix, such as ".py", if a path would also have been accepted.
+    """
     names = list(known)
     if any(k.startswith(f"{name}/") for k in names):
         return f"{name} is a family, not a {what}; playground list shows its contents"

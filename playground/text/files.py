@@ -42,8 +42,10 @@ def read(source: str, path: Path, kind: type[S]) -> S:
 
 
 def _check_limits(value: object, where: Place, depth: int = 0) -> None:
-    """Refuse what the parser accepts but Python can't print: dotted keys and hexadecimal numbers
-    have no limit of their own."""
+    """Raise BadInput if a parsed TOML value is nested too deeply or holds too long an integer.
+
+    The parser does not limit dotted keys or hexadecimal numbers, but Python could not print them.
+    """
     if depth > MAX_DEPTH:
         raise BadInput(TOO_DEEP, where)
     if isinstance(value, dict | list):

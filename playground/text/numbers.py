@@ -25,5 +25,5 @@ def fraction(word: str) -> Fraction:
 
 
 def is_count(word: str) -> bool:
-    """Check for a natural number of a size that could count anything."""
+    """Check whether a word is a natural number of at most 20 digits."""
     return word.isdecimal() and len(word) <= 20

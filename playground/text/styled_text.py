@@ -176,7 +176,10 @@ def wrap_value(notation: str, columns: int) -> list[str]:
 
 
 def _entries(notation: str) -> list[str]:
-    """Split a printed collection into entries, keeping the brackets. Other values stay whole."""
+    """Split the text of a collection into its entries, keeping the brackets.
+
+    The text of any other value is returned as one piece.
+    """
     depth, start = 0, 0
     found: list[str] = []
     for match in re.finditer(r'"(?:[^"\\]|\\.)*"|[({\[]|[)}\]]|,', notation):

@@ -30,7 +30,7 @@ def has_content(path: Path) -> bool:
 
 
 def protect(path: Path, is_own: Callable[[str], object], what: str) -> None:
-    """Raise BadInput if the file holds anything but the output of an earlier run of the command."""
+    """Raise BadInput if writing would overwrite a file that the same command did not produce."""
     if has_content(path) and not is_own(text_or_nothing(path)):
         raise BadInput(f"{path} exists and is not {what}; choose another name, or pass --force")
 

@@ -169,7 +169,7 @@ class Playground(BaseApp):
 
     @property
     def _shown(self) -> OpenSession | compare.Compare | course.CourseScreen | None:
-        """The session or screen that may be part of a course."""
+        """The current session or screen, whose position in a course determines the next part."""
         if self.opened is not None:
             return self.opened
         screen = self.screen_stack[0]

@@ -1,4 +1,4 @@
-"""The app apart from its screens: keys, themes, warnings, the clipboard and crash reports."""
+"""The base class of the app, which handles keys, themes, warnings, clipboard and crash reports."""
 
 from __future__ import annotations
 

@@ -18,9 +18,10 @@ class Host:
     """The ids of the actions that can't work here."""
 
     def files(self) -> dict[str, str] | None:
-        """Return the menu family of each available file, by its path.  Previews may load them.
+        """Return the user's files for the menu, as a map from path to menu family.
 
-        None offers the scenarios of the working directory, without loading them.
+        Previews may load these files. If the result is None, the menu lists the scenarios in the
+        working directory instead, without loading them.
         """
         return None
 

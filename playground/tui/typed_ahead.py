@@ -72,8 +72,9 @@ class TypedAhead(App[int]):
         asyncio.get_running_loop().call_later(TIMEOUT, late)
 
     def _queues(self) -> Iterator[MessagePump]:
-        """Yield the key's receivers twice, to flush their messages to each other, then any new
-        screen.
+        """Yield the Textual message queues that must be drained before the next key is handled.
+
+        The widgets that received the key come twice, because they may post messages to each other.
         """
         yield from self._above
         yield from self._above

@@ -24,7 +24,7 @@ GRACE = 2.0
 
 
 class Lost(BadInput):
-    """The worker ended before it answered."""
+    """Raised when the search process exits before it has answered."""
 
 
 class SearchWorker(Protocol):
@@ -36,7 +36,7 @@ class SearchWorker(Protocol):
         """Return the answer to a request.  Raises Lost."""
 
     def kill(self) -> None:
-        """Abandon the open request, which raises Lost."""
+        """Cancel the current request, so that the pending `ask` raises Lost."""
 
     async def close(self) -> None:
         """Abandon the open request, and wait until the worker has stopped."""

@@ -25,7 +25,7 @@ MAP_ROWS = 6
 """The height below which the nodes are listed instead of drawn."""
 
 USUAL_REQUESTS = 5
-"""The number of requests that take precedence over arrows."""
+"""The number of client requests that get a row before any message arrows do."""
 
 
 class Cluster(NamedTuple):
@@ -64,7 +64,10 @@ def cluster(
 
 
 def _sides(partition: Partition, pids: Sequence[Pid]) -> tuple[list[list[Pid]], list[str]]:
-    """Return the nodes and the label of each side. Bridges are placed with the largest side."""
+    """Return the nodes and the label of each side of a partition.
+
+    Clients that still reach every side are placed with the largest side.
+    """
     largest = max(partition.sides, key=lambda side: (not partition.name_of(side), len(side)))
     members = [{*side, *(partition.bridges if side is largest else ())} for side in partition.sides]
     sides = [[pid for pid in pids if pid in side] for side in members]
@@ -79,7 +82,7 @@ def _notes(partition: Partition) -> Iterator[Line]:
 
 
 def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage], list[str]]:
-    """Return the messages that can travel, oldest first, and counts of all messages."""
+    """Return the messages that no fault or hold blocks, oldest first, and counts by status."""
     world, total = state.world, len(state.flights)
     keys = set(islice(state.flights, COUNTED))
     if total > COUNTED:  # messages pile up at a partition; those that travel are the recent ones
@@ -107,7 +110,7 @@ def _traffic(state: State, selected: int | None) -> tuple[list[InFlightMessage],
 def _multicasts(
     flights: Sequence[InFlightMessage], selected: int | None, most: int
 ) -> list[Multicast]:
-    """Group messages by sender and kind; keep the oldest groups and the selected one."""
+    """Group messages by sender and kind. Keep the oldest groups and the selected message's."""
     groups: dict[tuple[Pid, type], list[InFlightMessage]] = {}
     for flight in flights:
         groups.setdefault((flight.envelope.src, type(flight.envelope.message)), []).append(flight)
@@ -134,7 +137,10 @@ def _listed(
     columns: int,
     most: int,
 ) -> list[Row]:
-    """List nodes with the same side and status together.  Leaders and faults are dropped last."""
+    """List nodes as text, grouped by partition side and status.
+
+    If the list is too long, leaders and faulty nodes are the last to be omitted.
+    """
     groups: dict[tuple[int, Badge], list[Pid]] = {}
     for number, side in enumerate(sides):
         for pid in side:

@@ -24,14 +24,14 @@ BOXED_ROWS = 15
 
 
 class Row(NamedTuple):
-    """A line, and what a click selects in each range of it: a node, or a message by its key."""
+    """A line of the cluster map, with the node or message key of each clickable range."""
 
     cells: Line
     targets: Sequence[tuple[range, Pid | int]] = ()
 
 
 class Badge(NamedTuple):
-    """How a node appears: "★", ("LEADER", "term 7"), and a colour."""
+    """A node's symbol, status words and colour on the map, such as "★" and ("LEADER", "term 7")."""
 
     sign: str
     words: tuple[str, ...]
@@ -59,7 +59,7 @@ def badge(view: NodeView) -> Badge:
 
 
 class ClusterMap:
-    """A column for each node, grouped by side."""
+    """The layout of the cluster map: a column for each node, grouped by side of the partition."""
 
     def __init__(
         self, sides: Sequence[Sequence[Pid]], badges: Mapping[Pid, Badge], columns: int
@@ -130,7 +130,7 @@ class ClusterMap:
         return Row(line(*merged(self._blank())))
 
     def _label(self, cells: list[Cell], text: str, stops: list[int], tag: str) -> None:
-        """Write on the arrow if a gap is wide enough, else beside it, else over its middle."""
+        """Write a label on an arrow: in a wide enough gap, else beside it, else centred."""
         size, left, right = width(text), stops[0], stops[-1]
         places = [(a + b + 1 - size) // 2 for a, b in pairwise(stops) if b - a > size]
         for x in (*places, right + 2, left - 1 - size):
@@ -156,7 +156,7 @@ def _needed(pid: Pid, shown: Badge) -> int:
 
 
 def _put(cells: list[Cell], x: int, text: str, tag: str) -> None:
-    """Write over a row that has one cell for each terminal column."""
+    """Overwrite a row with text from column `x`. The row has one cell per terminal column."""
     size = width(text)
     chars = text if size == len(text) else [text, *[""] * (size - 1)]
     cells[x : x + size] = [(char, tag) for char in chars]

@@ -43,7 +43,7 @@ CHUNK = 48
 """The number of steps to replay on either side of a requested one."""
 
 COUNTED = 5_000
-"""The number of steps that have vector clocks, which must be computed from the start of the run."""
+"""The last step that gets a vector clock. Clocks are costly: they are computed from step 1."""
 
 KEPT = 20_000
 """The maximum number of cached steps."""
@@ -101,7 +101,10 @@ class StepLog:
         return known[1]
 
     def state(self, step: int) -> State:
-        """Return the state after a step. Its neighbours are kept, since a seek replays many."""
+        """Return the state after a step.
+
+        If that needs a replay, cache the states of the nearby steps too.
+        """
         self._forget()
         history = self._session.history
         if not step or history.at_hand(step) is not None:
@@ -286,7 +289,7 @@ def _whole_parts(note: str, columns: int) -> str:
 
 
 def _gutter(moment: DiagramStep) -> Cell:
-    """Return the margin rule, which runs from a partition until the last link heals."""
+    """Return a row's piece of the vertical line in the margin that shows a partition's duration."""
     action = moment.event.action
     if moment.cut:
         return "╠" if action in ("cut", "heal") else "║", "warn"

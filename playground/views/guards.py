@@ -28,7 +28,10 @@ WHOLE = 56
 
 
 class GuardResult(NamedTuple):
-    """The explanation of a condition and, for an equality, the value that each name needs."""
+    """An evaluated condition, explained with its values filled in.
+
+    For an equality, `required` maps each variable to the value that would satisfy it.
+    """
 
     explanation: str = ""
     required: Mapping[str, Any] = Map()
@@ -77,10 +80,10 @@ class Guard(Record):
 
 
 def _aside(frame: FrameType) -> dict[str, Any]:
-    """Return the names that a condition sees, such that evaluating it cannot change the step.
+    """Return a copy of a frame's variables, in which a condition can be evaluated harmlessly.
 
-    Nodes and mutable containers are copied. Iterators and closures cannot be, so a condition that
-    uses one stays unexplained.
+    Nodes and mutable containers are copied. Iterators and closures cannot be, so they are left out,
+    and a condition that uses one stays unexplained.
     """
     names = dict(frame.f_globals)
     for name, value in frame.f_locals.items():

@@ -52,9 +52,9 @@ class Hues:
         return True
 
     def complete(self, protocol: ProtocolFile) -> None:
-        """Colour the remaining values of an enumeration such as ATTACK or RETREAT.
+        """Colour all values of an enumeration, such as ATTACK and RETREAT, once one is used.
 
-        A traitor may introduce them without a command.
+        A Byzantine node may send the other values although no command has mentioned them.
         """
         inputs = (event for event in protocol.events.values() if issubclass(event, Input))
         for kind in (kind for event in inputs for kind in fields_of(event).values()):

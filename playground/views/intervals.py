@@ -18,10 +18,11 @@ COLUMNS = 48
 
 
 def relevant(prefix: Sequence[Operation], most: int) -> list[Operation]:
-    """Return the operations closest to a history's conflicting last one, in invocation order.
+    """Select up to `most` operations to draw from a history whose last operation is the conflict.
 
-    These overlap it or are the last to complete before it. Up to a third are pending operations,
-    most recent first, since any of them may just have taken effect.
+    Prefer operations that overlap the last one or completed just before it. A third of the places
+    go to the most recent pending operations, which may just have taken effect. The result is in
+    invocation order, with the conflicting operation last.
     """
     *others, clash = prefix
     ended = [op for op in others if op.responded is not None]

@@ -18,7 +18,7 @@ def mark_of(cell: Any) -> Mark:
 
 
 def tag_of(cell: Any, new: bool) -> str:
-    """Return a cell's tag: the accent if it is new, unless it has a more informative colour."""
+    """Return the style tag of a picture's cell. A changed, uncoloured cell is highlighted."""
     mark = mark_of(cell)
     return "now" if new and mark in ("", "dim") and text_of(cell) else mark
 

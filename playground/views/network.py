@@ -66,7 +66,10 @@ def network_lines(
 
 
 class Link(NamedTuple):
-    """The arrows between two nodes, as one line.  None: no arrowhead in that direction."""
+    """The arrows between two nodes, drawn as one line.
+
+    `back` and `forth` are the labels of the two directions, or None for no arrowhead.
+    """
 
     back: str | None
     forth: str | None
@@ -113,7 +116,7 @@ class _Graph:
         return line((name, "name"), (text and f" {text}", tag_of(state, new)))
 
     def link(self, a: str, b: str) -> Link:
-        """Return the link between two nodes. An idle bidirectional link has no arrowheads."""
+        """Return the link between two nodes. Two opposite unlabelled arrows become a plain line."""
         both = [self.arrows.get((b, a)), self.arrows.get((a, b))]
         back, forth = (signed(arrow.text, arrow.mark) if arrow else None for arrow in both)
         if all(both):
@@ -260,7 +263,10 @@ def _ring(names: list[str], columns: int) -> Grid:
 
 
 class Route(NamedTuple):
-    """A link that goes right or down; or as an arc above (-1) or below (1) its row."""
+    """The position of a link in the grid of nodes.
+
+    The link runs straight right or down, or as an `arc` above (-1) or below (1) its row.
+    """
 
     start: Place
     end: Place

@@ -42,7 +42,10 @@ def drawings(session: Session, before: State, state: State) -> Drawings:
 
 
 def drawing_of(picture: Picture, world: World) -> Drawing:
-    """Draw a picture.  If that fails in a tampered run, a note takes its place."""
+    """Draw a protocol's picture of a world.
+
+    Forged or edited data may make the picture's code fail. In that case, return an error note.
+    """
     try:
         return bounded(lambda: picture.draw(world)) if world.tampered else picture.draw(world)
     except Exception as error:
@@ -86,7 +89,7 @@ def _parts(drawing: Drawing, columns: int) -> list[Drawing]:
 
 
 def _numbered(head: Sequence[str]) -> bool:
-    """Check for columns such as "1", "2" or "view 1", "view 2"."""
+    """Check whether column headings are numbered, as in "1", "2" or "view 1", "view 2"."""
     return len(head) > 1 and all(name.rpartition(" ")[2].isdecimal() for name in head[1:])
 
 
@@ -104,7 +107,10 @@ def fitted(pictures: Drawings, columns: int, rows: int) -> tuple[list[Line], int
 
 
 def _within(now: Drawing, then: Drawing, columns: int, rows: int) -> tuple[list[Line], int]:
-    """Fit one drawing into `rows`, dropping its note first unless the note is marked."""
+    """Fit a drawing into `rows`, and return its lines and the number of omitted ones.
+
+    The note below the drawing is shown only if it is highlighted and fits in a third of the rows.
+    """
     below = note_lines(now, columns) if mark_of(now.note) else []
     if 3 * len(below) > rows:
         below = []

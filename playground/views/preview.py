@@ -177,8 +177,9 @@ def _called(role: type[Role], kind: type[ProtocolEvent]) -> str:
 
 
 def preview_lines(found: Preview, columns: int = COLUMNS, whole: str = "") -> list[Line]:
-    """Render a preview: the effects, the `whole` message if it is truncated elsewhere, then the
-    code.
+    """Render a preview as lines: warnings, effects, then the handler's code.
+
+    `whole` is the full text of the message, to be included if the queue shows it truncated.
     """
     lines = [line(("! ", "bad"), (alarm, "bad")) for alarm in found.alarms]
     for effect in found.effects:

@@ -22,7 +22,7 @@ from playground.views.partitions import CUT_OFF, node_list, partition_of
 from playground.views.view import event_text, refuses
 
 SEARCHED = 500
-"""The most messages in flight that are searched for a command before it is called lost."""
+"""The maximum number of messages in flight to scan when checking whether a request was lost."""
 
 
 class Outcome(NamedTuple):
@@ -75,7 +75,7 @@ def request_lines(state: State, columns: int, rows: int) -> list[tuple[Pid, Line
 
 @lru_cache(maxsize=128)
 def _replies(request: ClientRequest) -> str:
-    """Name the nodes behind each reply, where several nodes may reply."""
+    """Format each distinct reply to a request, with the nodes that gave it."""
     nodes: dict[Output, list[Pid]] = {}
     for pid in naturally(request.replies):
         nodes.setdefault(request.replies[pid], []).append(pid)
@@ -101,7 +101,7 @@ def _unreachable(state: State) -> dict[Pid, str]:
 
 
 def _out_of_reach(pid: Pid, state: State) -> list[Pid]:
-    """Return the receivers of a node's messages in flight, if faults block all of those."""
+    """Return the receivers of a node's messages in flight if all are unreachable, else []."""
     world = state.world
     envelopes = (flight.envelope for flight in islice(state.flights.values(), SEARCHED))
     receivers = {envelope.dst for envelope in envelopes if envelope.src == pid}

@@ -117,7 +117,10 @@ class _Tracer:
 
 
 def _in_engine(frame: FrameType) -> bool:
-    """Return whether a frame runs engine code. The vocabulary's ready-made roles do not count."""
+    """Check whether a stack frame runs the playground's own code rather than a protocol's.
+
+    The ready-made roles that the playground provides count as protocol code.
+    """
     module = frame.f_globals.get("__name__", "")
     return module == Role.__module__ or (module.startswith("playground.") and not _of_role(frame))
 
@@ -202,7 +205,10 @@ def _listed(call: Call, shown: list[Call], whole: bool = False) -> Iterator[Trac
 
 
 def last_condition(call: Call) -> GuardResult:
-    """Return the condition after which a handler did nothing more."""
+    """Return the last condition that a handler evaluated, if it did nothing afterwards.
+
+    This is the condition that explains why a message was ignored.
+    """
     body = source(call.code)
     ran = [n for n in call.lines if body.lines.get(n, "").strip() != "return"]
     at = next((i for i, n in reversed([*enumerate(ran)]) if call.lines[n].explanation), None)

@@ -347,12 +347,15 @@ class PropertyRow(Record):
 
     @property
     def title(self) -> str:
-        """The label with the fixed name beside it."""
+        """The property's name in the literature, followed by the name that users type."""
         return full_title(self.name, self.label)
 
 
 def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
-    """Return the verdicts that need no lookahead: a goal is either reached or open."""
+    """Return each property's verdict from this state alone, without simulating further steps.
+
+    A goal is therefore either reached or open, never blocked.
+    """
     broken = {b.property for b in state.broken}
     words: dict[str, Word] = {}
     for p in properties:
@@ -428,7 +431,7 @@ def assumptions(world: World) -> str:
 
 
 def spent(world: World) -> list[str]:
-    """Return the number of Byzantine nodes against the tolerated number, and the elapsed time."""
+    """Return status texts for the Byzantine nodes ("byzantine 1/1") and the elapsed time."""
     model, traitors = world.rules.model, len(world.corrupt.intersection(counted(world)))
     parts = []
     if model.byzantine or traitors:

@@ -185,9 +185,9 @@ class FormScreen(Modal[None]):
         self._notes([line(("✗ ", "bad"), (visible(sentence), "bad"))])
 
     def _notes(self, notes: Sequence[Line], spelled: int = 1) -> None:
-        """Show as many notes as fit with the fields and a command of `spelled` lines.
+        """Show as many notes as fit beside the fields and the command, which takes `spelled` lines.
 
-        Their area never shrinks, or the form would jump on each key press.
+        The notes area never shrinks, or the form would jump on each key press.
         """
         rows = self.app.size.height - min(spelled, 8) - APART
         fields = sum(max(row.outer_size.height, 1) for row in self.query(FieldRow))
@@ -262,7 +262,7 @@ class FieldRow(Horizontal):
     """A field's name, its input, and its hint or error."""
 
     def __init__(self, field: FormField, before: Sequence[str], brief: bool) -> None:
-        """If all hints are `brief`, the input gets more width."""
+        """Build the row. `before` holds earlier values; `brief` (short hints) widens the input."""
         super().__init__(classes=f"{'-brief' * brief} {'-dial' * field.dial}")
         self.field = field
         self.entry: Input | Picks

@@ -19,7 +19,7 @@ from playground.tui.widgets.bars import Tabs
 from playground.tui.widgets.nodes import Nodes
 
 RESTING = "asdfghjkl"
-"""The home row."""
+"""The letters of the keyboard's home row, which are the easiest labels to type."""
 
 LETTERS = RESTING + "".join(c for c in ascii_lowercase if c not in RESTING) + ascii_uppercase
 

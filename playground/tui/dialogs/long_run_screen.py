@@ -55,7 +55,7 @@ class LongRunScreen(Modal[str]):
     ]
 
     def __init__(self, work: LongTask[Any], esc: Line = ()) -> None:
-        """`esc` describes that key's effect, if it differs from the play screen's."""
+        """Build the dialog for a task. `esc` replaces the default hint on what the esc key does."""
         super().__init__()
         self._work = work
         self._esc = esc or stops(key_of("undo_all"), "undoes the whole command")

@@ -26,18 +26,20 @@ FRAMES = 20
 """The maximum frame rate during a run."""
 
 UNITS_PER_STEP = 2
-"""Nominal time that may pass in the real time of one step.  Without a limit, an isolated node would
-resend at every step and bury the queue."""
+"""The maximum simulated time that may pass in each step interval of a continuous run.
+
+Without a limit, an isolated node would resend at every step and flood the queue.
+"""
 
 LONGEST_WAIT = 15
-"""The maximum delay of a timer, measured in the real time of steps."""
+"""The maximum number of step intervals that a continuous run waits for the next timer."""
 
 WAITING = 3
 """The number of pending terminal writes, about one frame, above which no frame is drawn."""
 
 
 _ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
-"""Actions whose names differ from their commands."""
+"""The id of the action for each suggested command, where the two names differ."""
 
 
 def unsent(app: App[Any]) -> int:
@@ -81,7 +83,7 @@ class AutoRun(Part):
         self.play.notice(self.why_idle(), wrong=False)
 
     def why_idle(self) -> str:
-        """Describe what the nodes are waiting for, and which key provides it."""
+        """Describe what the nodes are waiting for, and which key lets the run continue."""
         if self._script_is_next:
             return f"the nodes are waiting for the script: `{key_of('next')}` continues it"
         session = self.play.opened.session

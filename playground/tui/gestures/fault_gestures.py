@@ -23,7 +23,7 @@ else:
 
 
 class FaultGestures(Part):
-    """Each action opens a form or executes a command directly."""
+    """The play screen's actions that inject faults or take steps, directly or through a form."""
 
     @property
     def node(self) -> Pid:
@@ -39,8 +39,10 @@ class FaultGestures(Part):
 
     @property
     def _victim(self) -> Pid:
-        """The default node for a fault.  During a live run the highlighted message changes too
-        fast to be a choice, so it is the leader, if there is one."""
+        """The default node for a fault: the selected node or, during a live run, the leader.
+
+        In a live run the selection follows the highlighted message, which changes too fast to use.
+        """
         if not self.play.auto.running or self.pane(Nodes).has_focus:
             return self.node
         state = self.play.opened.session.state

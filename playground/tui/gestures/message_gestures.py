@@ -115,9 +115,7 @@ class MessageGestures(Part):
         return event if event.envelope else None
 
     def _arrivals(self, form: Form, values: dict[str, str]) -> list[Line]:
-        """Preview each receiver's reaction, grouping identical ones. The first warning shares their
-        line.
-        """
+        """Preview how each receiver would react to the form's message, grouping equal reactions."""
         commands = form.commands(values)
         alike: dict[tuple[Line, ...], list[Pid]] = {}
         for dst, found in (

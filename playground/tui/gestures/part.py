@@ -13,11 +13,11 @@ W = TypeVar("W", bound=Widget)
 
 
 class Part:
-    """A part of the play screen.  Its methods `action_…` are actions of the registry."""
+    """A group of the play screen's actions. Each `action_<id>` method implements one action."""
 
     def __init__(self, play: Play) -> None:
         self.play = play
 
     def pane(self, kind: type[W]) -> W:
-        """Return the queue, nodes or diagram that the user sees: in a lecture, the lecture's."""
+        """Return the visible pane of this class, which is the lecture screen's during a lecture."""
         return (self.play.lecture or self.play).query_one(kind)

@@ -35,7 +35,10 @@ class Restarted(Message):
 
 
 class RestartGestures(Part):
-    """The set-up and reload actions. The old journal is kept unless the new one covers it."""
+    """The actions that restart with another set-up or reload edited files.
+
+    The old session's journal is kept unless the new journal contains all its commands.
+    """
 
     def action_setup(self) -> None:
         opened = self.play.opened

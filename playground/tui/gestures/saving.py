@@ -60,8 +60,9 @@ class Saving(Part):
         return next(name for name in names if not os.path.lexists(name))
 
     def _needs_consent(self, path: Path) -> bool:
-        """Return whether saving would overwrite a scenario. Raises BadInput for a file never
-        replaced.
+        """Check whether saving would overwrite a scenario, so that the user must confirm it.
+
+        Raises BadInput if the existing file is a challenge or is not a scenario.
         """
         if not has_content(path):
             return False

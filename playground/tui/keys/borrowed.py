@@ -16,8 +16,10 @@ TYPED_FOR_LANES = {
     "recover": "recover ", "corrupt": "corrupt ", "cut": "cut ", "heal": "heal",
     "advance": "advance ",
 }  # fmt: skip
-"""The lanes of a comparison have different nodes and messages, so these actions begin a command
-for all lanes instead of opening a form."""
+"""The text that each action puts on the command line in a comparison.
+
+A form would not work there, because each protocol has different nodes and messages.
+"""
 
 ON_MESSAGE = frozenset({"deliver", "drop", "duplicate", "hold", "edit", "mark", "mark_all", "fold"})
 """Actions on the highlighted or marked messages."""

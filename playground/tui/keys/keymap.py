@@ -24,13 +24,15 @@ FALLBACKS = {
     "view.notes": "n",
     "script.votes": "v",
 }
-"""Actions whose keys are newer than some config files. If such a file gives the key to another
-action, they get this fallback key, or none.
+"""Replacement keys ("" for none) for actions that were added in later versions.
+
+They apply if a config file assigns the action's default key to another action.
 """
 
 STRICT = (PLAY, MENU, LECTURE, [action for action in COMPARE if action.id != "lecture"])
-"""The screens on which two actions may not share a key. Other actions came to share a screen only
-after some config files were written; there, the file's binding wins.
+"""The groups of actions within which a config file may not assign a key twice.
+
+Other conflicts are accepted, since older config files may have them; the file's binding wins.
 """
 
 

@@ -1,6 +1,6 @@
-"""A lecture as its audience sees it, on other terminals or in browsers.
+"""The audience's view of a lecture, on other terminals or in browsers.
 
-It follows the lecturer, also off the script.  It never shows the notes, and takes no commands.
+It mirrors the lecturer's screen, even outside the script. It shows no notes and takes no commands.
 """
 
 from __future__ import annotations
@@ -34,18 +34,18 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 
 PACE = 0.15
-"""Seconds between two checks of where the lecture is."""
+"""The interval in seconds at which the lecturer's position is polled."""
 
 
 class Watching:
     """A mixin that disables the lecturer's actions on a follower's lecture screen."""
 
     def follow(self, here: LecturePlace) -> bool:
-        """Move to this place; return False if it needs another screen.  Raises BadInput."""
+        """Show the lecturer's position, or return False if this screen can't. Raises BadInput."""
         return False
 
     def lead(self, *_: object) -> None:
-        """Publish nothing, since a follower cannot be followed."""
+        """Do nothing: only the lecturer's screen publishes its position."""
 
     @property
     def ahead(self) -> bool:
@@ -66,7 +66,7 @@ class Watching:
 
 
 def _adopt(screen: Presenter, here: LecturePlace, before: Look) -> None:
-    """Copy the state common to all lectures: the question, letter size and blanking."""
+    """Copy the state of the question, the letter size and screen blanking from the lecturer."""
     screen.narrator.adopt(here.told, Counter(dict(here.votes)))
     screen.set_class(here.look.blank, "-blank")
     if here.look.large != before.large:  # otherwise a follower's own choice stays
@@ -143,7 +143,10 @@ class WatchedPage(Watching, Page):
 
 
 class Audience(Screen[None]):
-    """The screen below the lecture, which explains why no lecture is being shown."""
+    """The audience's base screen. It polls the lecture's position and opens a screen to show it.
+
+    While there is no lecture to show, it displays the reason.
+    """
 
     def __init__(self) -> None:
         super().__init__(id="audience")
@@ -183,7 +186,7 @@ class Audience(Screen[None]):
 
 
 def _watched(here: LecturePlace) -> Screen[None]:
-    """Return a screen that shows this place.  Raises BadInput."""
+    """Build an audience screen for this position in a lecture. Raises BadInput."""
     if here.journal:
         return WatchedLecture(here)
     if here.script:

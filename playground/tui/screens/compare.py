@@ -256,7 +256,7 @@ class Compare(QuizScreen, CommandScreen):
         return None
 
     def _wait_for(self, turning: LongTask[Turn]) -> None:
-        """Show a progress dialog for a long turn. Esc stops it and keeps its effects."""
+        """Show a progress dialog while a slow command runs in all lanes. Esc stops it there."""
 
         def over(_: str | None) -> None:
             try:
@@ -271,7 +271,7 @@ class Compare(QuizScreen, CommandScreen):
         self.app.push_screen(long_run_screen.LongRunScreen(turning, esc), over)
 
     def _show(self, turning: LongTask[Turn]) -> None:
-        """Finish a turn and show its result."""
+        """Finish running a command or script step in all lanes, and show its result."""
         row = self.side_by_side.finish(turning)
         if self.side_by_side.turns[-1].complete:
             self.narrator.ask_anew(row.number)
@@ -317,7 +317,7 @@ class Compare(QuizScreen, CommandScreen):
             self.sync()
 
     def action_return(self) -> None:
-        """Undo everything since the script was left."""
+        """Undo all commands since the run diverged from the script."""
         if self.narrator.left is None:
             self._inform("this run already follows the script")
         while self.narrator.left is not None:

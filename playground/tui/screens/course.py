@@ -160,7 +160,7 @@ class Page(CourseScreen, CommandScreen):
         self.lead()
 
     async def on_key(self, event: events.Key) -> None:
-        """Open a command line, so that the letters of a command do not act as keys."""
+        """Open the command line on its key, so that a typed command does not trigger shortcuts."""
         if action_for(event.key, (*COURSE, *PLAY)) == "command" and not self.typing:
             await self.run_action("command")
 

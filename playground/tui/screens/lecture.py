@@ -83,7 +83,7 @@ class Lecture(LectureView):
         return command if state is self.opened.session.state and state.step > self.since + 1 else ""
 
     def show_selection(self) -> None:
-        """Also publish the position for followers, since every redraw ends here."""
+        """Redraw the selection, and publish the lecture's position for the audience's screens."""
         super().show_selection()
         selected = self.query_one(Queue).key if self.selecting else None
         panes = self.panes
@@ -172,7 +172,10 @@ class Lecture(LectureView):
         self.redraw()
 
     def borrowed_action(self, key: str) -> str:
-        """Return the action for a key. `enter` delivers only while a message is highlighted."""
+        """Return the play screen's action that a key triggers in a lecture.
+
+        `enter` delivers a message only while one is highlighted.
+        """
         if action_for(key, self.BORROWED) == "deliver" and key == "enter":
             visible = self.shows_queue and not self.has_class("-blank")
             return "deliver" if visible and self.query_one(Queue).flight else ""

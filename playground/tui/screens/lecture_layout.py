@@ -64,8 +64,9 @@ class LectureLayout:
         self._give("narration", height)
 
     def free(self, rest: int, status: list[Line], cluster_first: bool) -> None:
-        """Share `rest` rows off the script. `cluster_first` prefers the cluster view to the
-        picture.
+        """Allocate `rest` rows to the panes while there is no narration to show.
+
+        With `cluster_first`, the cluster view takes precedence over the protocol's picture.
         """
         self._screen.query_one(Narration).report(status, self._screen.app.size.width)
         self._give("narration", len(status))

@@ -145,5 +145,5 @@ class LectureView(Presenter):
 
     @property
     def last_command(self) -> str:
-        """The lecturer's command, if it took several steps."""
+        """The lecturer's last command if it took several steps, or else ""."""
         return ""

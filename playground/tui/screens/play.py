@@ -88,7 +88,7 @@ class Play(QuizScreen):
         self.since = 0
         """The step since which changes are marked."""
         self.lecture: Lecture | None = None
-        """While a lecture covers this screen, the gestures act on it and `sync` draws it."""
+        """The lecture screen that covers this one, if any. Actions and redraws then go to it."""
         self.script = ScriptGestures(self)
         self.verdicts = IdleVerdicts(self, opened, self.show_words)
         self.command_log = CommandLog(self)
@@ -306,7 +306,7 @@ class Play(QuizScreen):
         bar.set_content(line(*command, f" · {effects}" if effects else ""), self._badges())
 
     def _badges(self) -> Line:
-        """Return the failure detector classes that the outputs so far still satisfy."""
+        """Return the failure detector classes that fit the detector's outputs so far."""
         possible = self._witness.classes() if self._witness.needed else None
         return badges(possible) if possible is not None else ()
 
@@ -317,7 +317,7 @@ class Play(QuizScreen):
         self._show_verdicts()
 
     def schedule_verdicts(self) -> None:
-        """Schedule the verdicts and the valence. A live run leaves no time for the verdicts."""
+        """Compute the valence and, unless a live run is active, the verdicts when next idle."""
         if self.auto.moving:
             self.verdicts.cancel()
         else:
@@ -355,7 +355,7 @@ class Play(QuizScreen):
 
     @on(ClusterPane.Selected)
     def _cluster_clicked(self, event: ClusterPane.Selected) -> None:
-        """Select what was clicked, with the same buttons as in its own pane."""
+        """Handle a click on a node or message in the cluster view as its own pane would."""
         queue, nodes, target = self.query_one(Queue), self.query_one(Nodes), event.target
         if isinstance(target, int):
             if target not in queue.keys:

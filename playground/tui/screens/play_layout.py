@@ -124,7 +124,7 @@ class PlayLayout:
         self.show("diagram" if "log" in self._plan else "log")
 
     def share(self) -> None:
-        """Place the panes.  Call this also after the session has moved."""
+        """Position the panes. Call this after a resize or a change of the session's state."""
         screen = self._screen
         if screen.has_class("-small") or not self._size:
             return

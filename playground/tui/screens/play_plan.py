@@ -1,7 +1,7 @@
-"""Where each pane of the play screen goes.
+"""Computes the region of each pane of the play screen.
 
-The queue's place depends only on the size of the screen and on what is known when the session
-opens, so it never moves during a run.  The other panes take turns in the area above it.
+The queue's region depends only on the screen size and on the session's initial set-up, so it never
+moves during a run. The other panes share the area above it, as tabs if necessary.
 """
 
 from __future__ import annotations

@@ -11,11 +11,11 @@ from playground.views.partitions import fault_summaries
 from playground.views.view import assumptions, spent
 
 MIN_TITLE = 16
-"""Columns that the title keeps when faults are named."""
+"""The minimum width of the title when the title bar also lists faults."""
 
 
 def cluster_title() -> str:
-    """Name the keys that act on the cluster; they do not all fit in the footer."""
+    """Return the title of the cluster pane, which lists keys that do not fit in the footer."""
     verbs = {
         "ask": "request",
         "crash": "crash",
@@ -30,7 +30,10 @@ def cluster_title() -> str:
 def title_ends(
     session: Session, title: str, columns: int, searching: str, running: str
 ) -> tuple[Line, Line]:
-    """Return both ends of the title bar. The model is dropped first, and the faults last."""
+    """Return the left and right texts of the title bar.
+
+    If space is short, the model's summary is omitted first and the current faults last.
+    """
     world, step, tip = session.world, session.state.step, session.history.branch.tip
     broken = len(session.outside())
     verdict: Cell = ("assumptions hold", "dim")

@@ -42,13 +42,13 @@ NOTES, FRAME = 8, 4
 
 
 class Presenter(Pacing, CommandScreen):
-    """A screen for an audience."""
+    """The base class of the screens that present a lecture to an audience."""
 
     CSS_PATH: ClassVar[list[str | PurePath]] = ["play.tcss", "lecture.tcss"]
     AUTO_FOCUS = ""
     BINDINGS: ClassVar[list[BindingType]] = [*bindings(LECTURE)]
     BORROWED: ClassVar[Sequence[UserAction]] = ()
-    """The actions of the play screen that work here."""
+    """The actions of the play screen that are also available in this lecture screen."""
     narrator: Questions
 
     def __init__(self, place: CoursePlace | None) -> None:
@@ -90,8 +90,9 @@ class Presenter(Pacing, CommandScreen):
         return rows - 1 - taken - COMMAND_ROWS * self.typing
 
     def title_page(self, title: str) -> NarrationText:
-        """Return the opening page of a script with questions, whose summary would reveal the
-        answers.
+        """Return an opening page with only the title.
+
+        It is used for a script with questions, whose summary would reveal the answers.
         """
         return NarrationText([line(visible(title))])
 
@@ -122,7 +123,7 @@ class Presenter(Pacing, CommandScreen):
         return "" if action_for(key, LECTURE) else action_for(key, self.BORROWED)
 
     async def borrow(self, action: str) -> None:
-        """Run one of the BORROWED actions."""
+        """Run a play screen action that is available in the lecture (see BORROWED)."""
         raise NotImplementedError
 
     async def on_key(self, event: events.Key) -> None:

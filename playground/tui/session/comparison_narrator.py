@@ -24,7 +24,7 @@ class ComparisonNarrator(Questions):
 
     @property
     def left(self) -> int | None:
-        """The number of turns before the first one that was not the script's, if any."""
+        """The number of steps executed before the comparison diverged from its script, or None."""
         return next((n for n, turn in enumerate(self._lanes.turns) if not turn.complete), None)
 
     @property

@@ -15,7 +15,7 @@ from playground.tui.keys.actions import key_of
 from playground.values import replace
 
 COMPARED = 500
-"""Runs of more steps are not compared with the script, because the replay would delay a key."""
+"""The maximum length of a run that is compared with the script; longer replays are too slow."""
 
 CONTRADICTED = line(("This run contradicts the script, so its narration is hidden.", "warn"))
 
@@ -77,7 +77,10 @@ class Divergence:
         return [e for e in results if not e.ok]
 
     def _matches(self, left: int) -> bool:
-        """Return whether the world equals the script's own, apart from duplicates in flight."""
+        """Check whether the current world equals the one that the script alone would produce.
+
+        Duplicates of messages in flight are ignored.
+        """
         playback, session = self._playback, self._playback.session
         if session.state.step > COMPARED:
             return False

@@ -340,7 +340,7 @@ def _choice(narrator: Questions, question: Question, number: int) -> Line:
 
 
 def _feedback(narrator: Questions, question: Question) -> Line:
-    """Return the feedback on the user's answer. It replaces a blank line, so that nothing moves."""
+    """Return a line that says whether the user's answer is correct, or () without an answer."""
     if narrator.picked is None:
         return ()
     if question.choices[narrator.picked - 1] == question.answer:

@@ -43,7 +43,7 @@ class OpenSession:
         self.playback = playback
         self.journal = log
         self.left: int | None = None
-        """The step at which the run had left the script before its last scripted step, or None."""
+        """The step at which the run diverged from the script, if the script then continued."""
         self._title = title
         self._is_example = False
         self._preloaded = 0  # commands that were executed for the user on opening
@@ -105,21 +105,20 @@ class OpenSession:
 
     @property
     def unreplayed(self) -> Sequence[Move]:
-        """The run that the last reload could not finish, until the user takes a new step."""
+        """The commands that the last reload failed to replay, until the user takes a step."""
         moves, tips = self._unreplayed
         return moves if tips == self.session.history.mark().tips else ()
 
     @property
     def played(self) -> bool:
-        """Whether the session holds any work of the user's."""
+        """Whether the user has executed commands in this session that could be lost."""
         return len(self.session.transcript) > self._preloaded
 
     @classmethod
     def example(cls, name: str) -> OpenSession:
-        """Open a scenario as an example on top of another session.
+        """Open a scenario as an example, in front of the current session.
 
-        It has no journal, which would be resumed in place of that session's, and leads to no
-        course.
+        The example belongs to no course and writes no journal, so `--resume` ignores it.
         """
         playback = Playback(scenario.load(scenarios.find(name)))
         opened = cls(playback.session, playback, Journal(Path()))
@@ -221,9 +220,9 @@ class OpenSession:
         return max(steps or [end for end in self.session.ends() if end < here], default=0)
 
     def since(self, first: int) -> int:
-        """Return where the scripted step executed after step `first` began.
+        """Return the session step after which the script step that has just run began.
 
-        That is before `first` if part of it had already been executed.
+        That is `first`, or an earlier step if part of the script step had been executed before.
         """
         return min(first, self.began) if self.session.state.step > first else first
 

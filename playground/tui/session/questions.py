@@ -19,7 +19,7 @@ class Questions(ABC):
         self._picked: dict[int, int] = {}
         self._votes: dict[int, Counter[int]] = {}
         self.lectured = False
-        """Whether it has been shown as a lecture, whose audience then stays with it."""
+        """Whether lecture mode has been used, after which audience screens keep following."""
 
     @abstractmethod
     def _question(self) -> tuple[Question | None, int]:
@@ -28,7 +28,7 @@ class Questions(ABC):
     @property
     @abstractmethod
     def withheld(self) -> Line:
-        """Why the script's narration and question are hidden; empty if they still hold."""
+        """The reason why the narration and the question no longer apply to the run, or ""."""
 
     def pick(self, choice: int) -> bool:
         """Answer the open question with a choice, counted from 1. Return False if there is none."""

@@ -32,7 +32,7 @@ def narrator_for(opened: OpenSession) -> ScriptNarrator:
 
 
 class TutorialNarrator(ScriptNarrator):
-    """Narrates the script as usual, and then sets the exercises."""
+    """A narrator that presents a scenario's exercises after its script."""
 
     def __init__(self, opened: OpenSession, playback: Playback) -> None:
         super().__init__(opened)
@@ -44,7 +44,7 @@ class TutorialNarrator(ScriptNarrator):
 
     @property
     def _waiting(self) -> Exercise | None:
-        """The exercise that is waiting, after the commands so far; None once all are done."""
+        """The next exercise that the user has not done, or None once all are done."""
         entries = self._opened.session.transcript
         while self._read < len(entries) and self._completed < len(self._exercises):
             command, end, _ = entries[self._read]

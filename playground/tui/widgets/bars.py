@@ -332,7 +332,7 @@ class PropertyBar(Bar):
         return [((pad(text, columns), "alarm"),) for text in (*above, last)]
 
     def _calm(self, columns: int) -> list[Line]:
-        """Lay out the goals, in full if they fit, and as many safety properties as fit."""
+        """Render the verdict bar without violations: goals, then safety properties that fit."""
         goals = [r for r in self._rows if r.goal]
         safe = [r for r in self._rows if not r.goal]
         labels = self._label_width(safe, goals) <= columns

@@ -86,7 +86,7 @@ def _below(row: VariableRow, columns: int, height: int) -> list[str]:
 
 
 def _name(row: VariableRow, columns: int) -> str:
-    """Return the row's name, dropping its layers and then its last words to fit the value."""
+    """Shorten a variable's name to leave space for its value: drop layer prefixes, then words."""
     name, room = row.name, columns - MARGIN
     while "." in name and width(name) + width(row.now) > room:
         name = name.partition(".")[2]

@@ -74,7 +74,7 @@ def _apart(cells: Line) -> Line:
 
 
 def _bars(lane: Line, height: int, hues: Hues) -> list[Line]:
-    """Draw a lane of a timeline with thick bars."""
+    """Draw one row of a timeline picture, with its bars `height` rows thick."""
     tiles = [
         _tile([(cell,)], _colour(cell, hues, cell[0].startswith("├")), length((cell,)), height)
         for cell in lane

@@ -42,7 +42,7 @@ class Narration(Lines, can_focus=False):
         return len(found)
 
     def report(self, status: Sequence[Line], columns: int) -> None:
-        """Show one row for each line, so that the panes stay put while a protocol runs."""
+        """Show status lines instead of narration, one row each, to keep the layout stable."""
         self._content, self._choices = NarrationText(status), ()
         bold = (line(" ", *((text, tag or "strong") for text, tag in each)) for each in status)
         self.show([elide_line(each, columns) for each in bold])

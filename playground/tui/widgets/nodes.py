@@ -210,7 +210,10 @@ class Nodes(Backdrop, can_focus=True):
 
 
 def _clients(panes: Sequence[NodePane]) -> set[NodePane]:
-    """Return the panes of clients, except clients that do most of the work, as in a register."""
+    """Return the panes of the clients, which may be placed in a row of their own.
+
+    Clients with at least twice as many fields as any server, as in a register, are excluded.
+    """
     clients = {pane for pane in panes if pane.view.role.partition(",")[0] == "client"}
     most = max((len(pane.view.rows) for pane in panes if pane not in clients), default=0)
     return {pane for pane in clients if len(pane.view.rows) < 2 * most}

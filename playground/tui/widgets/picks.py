@@ -146,7 +146,7 @@ class Picks(Widget, can_focus=True):
 
 
 class Dial(Picks):
-    """A rotating choice: the selected one comes first, in its own column, before the others."""
+    """A single-choice input that rotates its choices, so that the selected one is always first."""
 
     COMPONENT_CLASSES: ClassVar[set[str]] = {f"lines--{hue}" for hue in HUES}
 

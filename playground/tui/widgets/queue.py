@@ -68,7 +68,7 @@ class Queue(CursorLines):
         self._stay_at(here)
 
     def _stay_at(self, here: int | None) -> None:
-        """Highlight the message with this key if it is still shown, or else its former position."""
+        """Highlight the message with the key `here` or, if the filter hides it, the next one."""
         if here is not None and here in self.state.flights:
             later = (index for index, key in enumerate(self.keys) if key > here)
             shown = here in self.keys

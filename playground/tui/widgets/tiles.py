@@ -20,7 +20,7 @@ class _FixedLayout(Layout):
     def arrange(
         self, parent: Widget, children: list[Widget], size: Size, greedy: bool = True
     ) -> ArrangeResult:
-        """Crop the regions, so that a bar that grows below them moves nothing."""
+        """Place each child in its region. If the container shrinks, crop instead of moving."""
         return [
             WidgetPlacement(region.intersection(size.region), NULL_OFFSET, NULL_SPACING, child)
             for child in children
