@@ -89,7 +89,9 @@ def setup(
     order: Layers = Layers("broadcast/abcast_sequencer"),
     uniform: bool = False,
 ) -> Nodes:
-    """Replicas p1.. pn of an object; `uniform` is passed on to the broadcast layer."""
+    """Replicas p1.. pn of an object, over the total-order broadcast `order`. `uniform` selects the
+    uniform variant of that broadcast.
+    """
     return [Replica(pid, object, order[pid]) for pid in order]
 
 

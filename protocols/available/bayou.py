@@ -169,7 +169,9 @@ class Server(Role):
             self.send(last, to=src)
 
     def learn(self, committed: Iterable[Booking], tentative: Iterable[Booking]) -> None:
-        """Merge bookings into the log and replay it. The primary commits all new bookings."""
+        """Merge bookings into the log and recompute the calendar from it. If this server is the
+        primary, commit all new bookings.
+        """
         final = (*self.committed, *committed)
         rest = tuple(sorted({*self.tentative, *tentative} - {*final}))
         if self.primary:
@@ -244,7 +246,9 @@ def setup(servers: int = 2, clients: int = 0, session: bool = True) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Without sessions, a client may see an older state than it has seen before."""
+    """Links are unreliable and any node may crash. Without session guarantees, a client may see an
+    older state than it has seen before.
+    """
     free = any(isinstance(node, Client) and not node.session for node in nodes)
     return Model(
         links=("lossy", "duplicating", "reordering"),

@@ -64,7 +64,9 @@ class Retry(Timer):
 
 
 class Resync(Timer):
-    """A SYNC may have been lost in a crash of `peer`, which has made `writes` writes."""
+    """A timer for resending SYNC, the request for missing writes, which `peer` may have lost in a
+    crash. `writes` is the number of writes that the peer has made.
+    """
 
     peer: Pid
     writes: int
@@ -150,14 +152,16 @@ class Replica(Role):
         return [pid for pid in self.all if pid != self.pid]
 
     def recover(self) -> None:
-        """Resynchronize: messages that arrived during the crash are lost, and its own writes may
-        never have been sent.
+        """Ask all other replicas for missing writes after a crash. Messages that arrived during the
+        crash are lost, and this replica's own writes may never have been sent.
         """
         for pid in self.others():
             self.ask(pid)
 
     def ask(self, pid: Pid) -> None:
-        """Request missing writes, once per vector clock value: the reply may still be in flight."""
+        """Ask a replica for the writes that are missing here. Do not ask it again until the local
+        vector clock has changed, because its reply may still be in flight.
+        """
         if self.asked.get(pid) != self.vt:
             self.asked |= {pid: self.vt}
             self.send(Sync(self.vt), to=pid)
@@ -209,8 +213,10 @@ class Replica(Role):
                 self.send(reply, to=client)
 
     def record_write(self, client: Pid, number: int) -> bool:
-        """Return whether the request is new.  Its number reaches the disk together with the value,
-        because a crash can come before the reply is stored."""
+        """Record a client's write request as executed, and return whether it is new. The request
+        number is persisted with the value, because the replica may crash before it stores the
+        reply.
+        """
         if number <= self.executed.get(client, 0):
             return False
         self.executed |= {client: number}
@@ -227,7 +233,9 @@ class Replica(Role):
         self.answer()
 
     def ready(self, update: Update) -> bool:
-        """Return whether the update is its writer's next one and its dependencies are applied."""
+        """Return whether the update can be applied: it is the next one from its writer, and all
+        updates that it depends on are applied.
+        """
         writer = update.stamp[1]
         seen = self.vt | {writer: self.vt.get(writer, 0) + 1}
         return self.is_new(update) and all(n <= seen.get(pid, 0) for pid, n in update.vt.items())

@@ -35,7 +35,9 @@ State = Any  # depends on the data type
 
 
 class Done(Record):
-    """An update, with the updates that its replica had already received."""
+    """A log entry for one update. `after` identifies the updates that its replica had already
+    received.
+    """
 
     dot: Dot
     verb: Verb
@@ -54,7 +56,9 @@ class Gossip(Timer, periodic=True): pass
 
 
 class Replica(Role):
-    """A replica of one object. Only the properties read the log, to check the state against it."""
+    """A replica of one CRDT. Its log of updates is not part of the algorithm: it exists so that the
+    properties can check the state against it.
+    """
 
     others: tuple[Pid, ...]
     state: State = from_setup(stable)
@@ -255,7 +259,9 @@ class CompactOrSet(OrSet):
 
 
 def left(entries: Iterable[tuple[str, Dot]], other: State) -> frozenset[tuple[str, Dot]]:
-    """Return the entries that the other state's version vector does not cover."""
+    """Return the entries whose adds the other replica has not seen, according to its version
+    vector. It cannot have removed them, so they survive a merge.
+    """
     return frozenset((element, (pid, n)) for element, (pid, n) in entries
                      if n > other[1].get(pid, 0))  # fmt: skip
 
@@ -312,7 +318,9 @@ def newer(one: tuple[Map[Pid, int], str], other: tuple[Map[Pid, int], str]) -> b
 
 
 def unseen(log: Iterable[Done], made: Verb, undone: Verb) -> list[Done]:
-    """Return the `made` updates that no causally later `undone` update has superseded."""
+    """Return the logged updates of kind `made` that are still in effect: no causally later update
+    of kind `undone` cancels them. An example is an add that no remove has observed.
+    """
     log = [*log]
     return [
         done
@@ -387,7 +395,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 @always("CT.S1", label="Commutative, idempotent merge")
 def merges(system: System) -> Verdict:
-    """Merging two states gives the same result in either order, and when repeated."""
+    """Merging two states gives the same result in either order, and merging the same state again
+    changes nothing.
+    """
     replicas = system.all(Replica)
     for one in replicas:
         for other in replicas:
@@ -447,5 +457,7 @@ def replicas(system: System) -> Table:
 
 @showpiece(("p1", Update("add", "milk")), ("p2", Update("add", "eggs")))
 def apart(system: System) -> Verdict:
-    """Two replicas return different values, and both are correct."""
+    """Two replicas return different values, which a CRDT allows until they have merged their
+    states.
+    """
     return len({r.value() for r in system.up(Replica) if r.log}) > 1

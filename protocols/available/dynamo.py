@@ -70,7 +70,7 @@ class Return(Timer):                      owner: Pid
 
 
 def place(key: Key) -> int:
-    """Return the position of a key. Any hash function would do."""
+    """Hash a key to its position on the ring. Any hash function would do."""
     return sum(map(ord, key))
 
 
@@ -155,8 +155,8 @@ def shown(versions: frozenset[Version]) -> Value | None:
 
 
 class Task(Record):
-    """A coordinator's state for one request: the nodes asked, the owner each stands for, and the
-    replies.
+    """A coordinator's state for one client request. `places` maps each node that was contacted to
+    the key owner that it represents, and `answers` holds the replies.
     """
 
     request: PutKey | GetKey
@@ -200,7 +200,9 @@ class Node(Role):
             self.pursue(client, task.places.without(*task.answers))
 
     def pursue(self, client: Pid, places: Map[Pid, Pid]) -> None:
-        """Send the request to these nodes, each on behalf of an owner."""
+        """Send the client's pending read or write to the nodes in `places`, which maps each node to
+        the key owner that it represents.
+        """
         request = self.tasks[client].request
         for pid, owner in places.items():
             if isinstance(request, PutKey):
@@ -220,8 +222,9 @@ class Node(Role):
                 self.set_timer(Again())
 
     def substitutes(self, task: Task) -> Map[Pid, Pid]:
-        """Choose the next unused nodes on the ring. If none is left, reuse redundant substitutes:
-        those whose owner, or another substitute for it, has also replied.
+        """Choose a substitute node for each owner of the key that has not replied. Take the next
+        nodes on the ring that have not been contacted. If there are none, reuse substitutes that
+        are redundant because their owner, or another substitute for it, has also replied.
         """
         ring = self.owners(task.request.key)
         taken = {task.places[pid]: pid for pid in reversed(ring) if pid in task.answers}
@@ -231,8 +234,9 @@ class Node(Role):
         return Map(zip(spare, silent, strict=False))
 
     def is_done(self, task: Task) -> bool:
-        """Return whether R nodes have been read, or W owners are covered. An owner and its
-        substitute count once, because the handoff leaves a single copy.
+        """Return whether the request has its quorum: R replies for a read, or copies for W owners
+        for a write. An owner and its substitute count as one, because hinted handoff leaves a
+        single copy.
         """
         if isinstance(task.request, GetKey):
             return len(task.answers) >= self.R
@@ -240,7 +244,9 @@ class Node(Role):
 
     @upon(Replicate)
     def replicate(self, src: Pid, op: Op, key: Key, version: Version, owner: Pid) -> None:
-        """Store the version, with a hint if another node is its owner."""
+        """Store a version of the key. If this node is a substitute for the owner, store it as a
+        hinted write, to be handed off to the owner later.
+        """
         if owner == self.pid:
             self.keep(key, {version})
         else:
@@ -303,7 +309,9 @@ class Node(Role):
 
     @upon(Compare)
     def descend(self, src: Pid, part: Part, hash: Digest) -> None:
-        """If the Merkle hashes differ, compare both halves; at a leaf, send the keys."""
+        """Compare the Merkle hash of a key range with the sender's (anti-entropy). If they differ,
+        compare both halves of the range; at a leaf, send the keys.
+        """
         (low, high), mine = part, self.shared(src, part)
         if digest(mine) == hash:
             return
@@ -335,7 +343,9 @@ class Node(Role):
 
     @upon(Taken)
     def forget(self, src: Pid, key: Key, versions: frozenset[Version]) -> None:
-        """Delete the acknowledged hints. Versions that arrived since still need a handoff."""
+        """Delete the hinted writes that their owner has acknowledged. Keep any versions that
+        arrived in the meantime, which still need a handoff.
+        """
         kept = self.hints.get(src, Map())
         left = kept.get(key, frozenset()) - versions
         kept = kept | {key: left} if left else kept.without(key)
@@ -482,7 +492,9 @@ def converged(system: System) -> Verdict:
 
 @picture(sees=[registers.operations])
 def operations_over_time(system: System) -> Timeline:
-    """Each client's operations over time. A read of siblings, shown as A | B, is intended."""
+    """Each client's operations over time. A read may legitimately return several concurrent values
+    (siblings), shown as A | B.
+    """
     history = registers.history_of(system.told(registers.operations))
     several = {op.invoked: op.result.values for op in history if isinstance(op.result, Siblings)}
     shown = [

@@ -129,7 +129,9 @@ class Server(Role):
 
     @upon(Committed)
     def execute(self, slot: Slot, command: Command) -> None:
-        """Grant a withdrawal if the logged deposits cover it, so that all servers agree."""
+        """Apply a committed withdrawal. It is granted only if the deposits recorded in the log
+        cover it, so all servers reach the same decision.
+        """
         self.slot = slot
         if isinstance(command, Withdrawal) and (command.server, command.number) not in self.done:
             self.done |= {(command.server, command.number)}
@@ -190,7 +192,7 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Deposit and withdraw at p1, which is also the leader if the log needs one appointed."""
+    """Deposit and withdraw at p1. If the replicated log needs an appointed leader, appoint p1."""
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", PayIn(1), PayOut(1))]
 
@@ -216,8 +218,8 @@ payments = trace(PaidIn, PayOut, PaidOut, Refused)
 
 @always("MX.S3", sees=[payments], label="Read your writes")
 def own_money(system: System) -> Verdict:
-    """A withdrawal that earlier deposits at the same server cover is not refused, unless other
-    withdrawals may have used them.
+    """A server does not refuse a withdrawal that its own earlier deposits cover, unless other
+    withdrawals may have spent that money.
     """
     wanted, own, waiting = 0, Counter[Pid](), Counter[Pid]()
     for pid, event in system.told(payments):

@@ -115,7 +115,9 @@ class Client(Role):
         self.ask()
 
     def ask(self) -> None:
-        """Send a write to all available servers, or a read to as many as it needs."""
+        """Send the pending operation to the servers whose replies it still needs, and start the
+        timeout. A write needs all available servers; a read needs one, or a majority with `quorum`.
+        """
         if self.n is not None and self.value is not None:
             self.send(WriteAll(self.n, self.value, self.timestamp()), to=self.unheard())
         elif self.n is not None:
@@ -155,8 +157,8 @@ class Client(Role):
             self.finish()
 
     def finish(self) -> None:
-        """Complete the write once all available servers have replied, and announce the participants
-        so that they can update their version vectors.
+        """Complete the write once all available servers have replied. Send them the set of servers
+        that took part, so that they can update their version vectors.
         """
         if self.n is None or self.value is None or not self.enough():
             return
@@ -194,7 +196,9 @@ class Client(Role):
 
     @upon(Here)
     def compare(self, src: Pid, version: Version, t: Time = ZERO) -> None:
-        """Readmit a missing server once it stores the same write as an available one."""
+        """Record a server's reply to a probe, and compare the versions of missing and available
+        servers. A missing server becomes available again once it stores the same write.
+        """
         self.here |= {src: Here(version, t)}
         for pid in self.available():
             for back in sorted(self.missing & set(self.here)):
@@ -202,7 +206,9 @@ class Client(Role):
                     self.reconcile(pid, back)
 
     def reconcile(self, one: Pid, other: Pid) -> None:
-        """Send the returning server the current version, and send its own back if they differ."""
+        """Send the version of the available server `one` to the missing server `other`, and the
+        reverse if they differ. Treat `other` as available again if both store the same write.
+        """
         mine, its = self.here[one], self.here[other]
         if mine.version[1] == its.version[1]:
             self.missing -= {other}
@@ -229,7 +235,9 @@ class QuorumClient(Client):
     found: tuple[Time, Value | None] = (ZERO, None)  # the newest timestamp and value in any reply
 
     def begin(self, value: Value | None) -> None:
-        """Start an operation, guessing that the newest write seen so far is still the latest."""
+        """Start an operation. A write picks a timestamp just above the highest that this client has
+        seen; `finish` corrects it if the servers have a higher one.
+        """
         self.number = max(self.number, number(self.found[0])) + (value is not None)
         self.sure, self.found = False, (ZERO, None)
         super().begin(value)
@@ -248,14 +256,17 @@ class QuorumClient(Client):
 
     @upon(Stored)
     def ack(self, src: Pid, n: Nonce, t: Time = ZERO) -> None:
-        """Count an acknowledgment of this or a newer write; ignore replies to the first guess."""
+        """Count a server's acknowledgment if the server stores this write or a newer one. Ignore
+        late replies to an earlier attempt with a lower timestamp.
+        """
         if n == self.n and t >= self.timestamp():
             self.found = max(self.found, (t, None), key=timestamp)
             super().ack(src, n, t)
 
     def finish(self) -> None:
-        """Complete the write, or repeat it once with a higher timestamp if the majority has a newer
-        write, which may have completed earlier. Any write that is newer still is concurrent.
+        """Complete the write once a majority has replied. If a reply shows a newer write, which may
+        have completed before this one began, first repeat the write with a higher timestamp. One
+        repetition is enough, because any write with a still higher timestamp is concurrent.
         """
         if self.value is None or not self.enough():
             return
@@ -298,12 +309,16 @@ class Server(Role):
         self.send(Stored(n, self.t), to=src)
 
     def is_new(self, src: Pid, n: Nonce, t: Time) -> bool:
-        """Return whether the write is this client's latest. Different clients are not ordered."""
+        """Return whether the write is newer than the last one applied for the same client. Writes
+        of different clients are not compared.
+        """
         return n > self.done.get(src, (0, 0))
 
     @upon(TookPart)
     def count(self, src: Pid, n: Nonce, who: frozenset[Pid]) -> None:
-        """Advance the version vector for the other participants, once per write."""
+        """Increment the version vector entries of the other servers that took part in a write, once
+        per write.
+        """
         if n == self.done.get(src) and n != self.counted.get(src):
             self.vv |= {pid: self.vv.get(pid, 0) + 1 for pid in who - {self.pid}}
             self.counted |= {src: n}
@@ -358,7 +373,9 @@ class QuorumServer(Server):
 
 
 def newest(answers: Map[Pid, Found]) -> Value | None:
-    """Return the value with the latest version vector; of concurrent ones, any."""
+    """Return the value with the latest version vector among the replies. If several are concurrent,
+    return any one of them.
+    """
     seen, found = Map[Pid, int](), None
     for vv, value in answers.values():
         if covers(vv, seen):

@@ -27,7 +27,9 @@ class Item(Record):
     m: Payload
 
     def __lt__(self, other: "Item") -> bool:
-        """Compare payloads by `repr`: a Byzantine sender may reuse a number with another type."""
+        """Order items by sender, sequence number and payload. Payloads are compared by `repr`,
+        because a Byzantine sender may reuse a sequence number for a payload of another type.
+        """
         return (self.sender, self.seq, repr(self.m)) < (other.sender, other.seq, repr(other.m))
 
 
@@ -52,7 +54,7 @@ label_as(Install, lambda m: f"view {m.view} · {describe(m.members)} · log {as_
 
 
 class Member(Broadcaster):
-    """A group member that delivers messages in the order of their positions."""
+    """A group member that delivers messages by their position in the total order."""
 
     all: tuple[Pid, ...]
     members: tuple[Pid, ...] = initially(lambda self: self.all)
@@ -102,13 +104,14 @@ class Member(Broadcaster):
             self.delivered = len(self.log)
 
     def is_next(self, place: Place) -> bool:
-        """Return whether no other message can still precede this position."""
+        """Return whether the message at this position is the next one to deliver."""
         return place[0] == len(self.log) + 1
 
     @upon(NewView)
     def lead(self, members: tuple[Pid, ...]) -> None:
-        """Start a view change. The view number counts the excluded processes, because the leader
-        may have missed the previous view.
+        """Start a view change as its leader. The new view number is derived from the number of
+        excluded processes instead of being incremented, because this process may have missed a
+        view.
         """
         view = 1 + len(self.all) - len(members)
         if view > self.view:
@@ -132,7 +135,9 @@ class Member(Broadcaster):
                 self.send(Install(view, self.members, self.union()), to=self.members)
 
     def union(self) -> Log:
-        """Return the longest log, then the other ordered messages, then the rest, sorted."""
+        """Build the final log of the old view from the members' reports: the longest log, then the
+        other messages that have a position, then the unordered messages, sorted.
+        """
         reports = self.reports.values()
         log = max((report.log for report in reports), key=len)
         places = {item: place for report in reports for item, place in report.placed.items()}
@@ -151,7 +156,9 @@ class Member(Broadcaster):
 
     @upon(Installed)
     def count(self, src: Pid, view: int) -> None:
-        """Resume once all members have installed the view, so that no message arrives early."""
+        """Count the members that have installed the new view, and send RESUME once all have. This
+        prevents a message of the new view from reaching a member that is still in the old one.
+        """
         if view == self.view:
             self.installed |= {src}
             if len(self.installed) == len(self.members):

@@ -39,8 +39,9 @@ class Process(Member):
     proposals: Map[Item, frozenset[Place]] = Map()  # proposals received for its own messages
 
     def submit(self, item: Item) -> None:
-        """Request proposals, but only for own messages. Another process's message can be pending
-        here after a view change, if it overtook RESUME.
+        """Ask all members to propose a timestamp for the message, if this process is its sender.
+        Another sender's message can be pending here if it arrived before the RESUME that ends a
+        view change.
         """
         if item.sender == self.pid:
             self.send(Data(self.view, item), to=self.members)

@@ -49,12 +49,16 @@ class Process(Role):
 def setup(
     n: int = 3, uniform: bool = True, order: Layers = Layers("broadcast/abcast_sequencer")
 ) -> Nodes:
-    """Processes p1.. pn; `uniform` is passed on to a broadcast that has this option."""
+    """Processes p1.. pn over an atomic broadcast. `uniform` selects the uniform variant of the
+    broadcast, if it has one.
+    """
     return [Process(pid, order[pid]) for pid in order]
 
 
 def model(nodes: Nodes) -> Model:
-    """The broadcast adds its own assumptions. Uniform agreement needs a uniform broadcast."""
+    """The assumptions of the underlying broadcast also apply. Uniform agreement is guaranteed only
+    if that broadcast is uniform.
+    """
     return Model(
         links=("duplicating", "reordering"),
         crashes=len(nodes) - 1,

@@ -60,13 +60,17 @@ class Process(Role):
 
     @upon(Delivered, of="spread")
     def hear(self, m: Item, sender: Pid) -> None:
-        """Store the message and get it ordered, unless an instance has already decided it."""
+        """Store a message received by reliable broadcast. Deliver it if consensus has already
+        ordered it; otherwise arrange for it to be proposed.
+        """
         self.known |= {f"{sender}.{m.seq}": m}
         self.deliver()
         self.look()
 
     def look(self) -> None:
-        """Propose own messages immediately; give other senders time to propose theirs."""
+        """Propose the undelivered messages now if this process sent one of them. Otherwise set a
+        timer, so that their senders have time to propose them first.
+        """
         senders = {self.known[name].sender for name in self.open()}
         if self.pid in senders:
             self.propose()
@@ -104,7 +108,9 @@ class Process(Role):
 
     @upon(Appoint)
     def follow(self, who: Pid) -> None:
-        """Set the leader that Omega outputs in every consensus instance."""
+        """Record the leader that the Omega leader detector names, and pass it to the current
+        consensus instance. Later instances use it too.
+        """
         self.leader = who
         if self.k in self.rounds:
             self.appoint(self.k)

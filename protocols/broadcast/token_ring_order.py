@@ -131,8 +131,9 @@ class Uniform(Process):
 
 
 class OnRequest(Process):
-    """A process that keeps the token until another requests it. Every process records every
-    request, because a request may miss the moving token; the token shows which have been served.
+    """A process that keeps the token until another process requests it. All processes record all
+    requests, because the token may move while a request is in flight. The token records which
+    requests have been served.
     """
 
     wanted: Map[Pid, int] = Map()  # the highest sequence number that each process has requested
@@ -142,7 +143,7 @@ class OnRequest(Process):
         self.wanted = Map()
 
     def submit(self, item: Item) -> None:
-        """Send the message, or request the token."""
+        """Send the message if this process holds the token; otherwise request the token."""
         super().submit(item)
         if not self.number:
             self.send(Want(self.view, item.seq), to={*self.members} - {self.pid})

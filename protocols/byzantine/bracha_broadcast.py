@@ -95,7 +95,9 @@ class Process(Role):
         return self.f + 1
 
     def ready_quorum(self) -> int:
-        """Return 2f+1, so that the honest nodes among them make every other node ready."""
+        """Return 2f+1, the number of READY messages needed to deliver. At least f+1 of them are
+        from honest nodes, which is enough to make every other honest node send READY.
+        """
         return 2 * self.f + 1
 
     def __pane__(self) -> Pane:
@@ -212,7 +214,7 @@ def totality(system: System) -> Verdict:
 
 @picture()
 def progress(system: System) -> Table:
-    """The value that each node has echoed, is ready for, and has delivered."""
+    """The value in each node's ECHO, the value in its READY, and the value it has delivered."""
     steps = {p.pid: (p.echoed, p.readied, p.delivered) for p in system.all(Process)}
     split = len({p.delivered for p in system.correct(Process)} - {None}) > 1
     rows = [
@@ -224,5 +226,7 @@ def progress(system: System) -> Table:
 
 @showpiece(first=["corrupt s two_faced"])
 def joined(system: System) -> Verdict:
-    """A node is ready for a different value than the sender sent it, because of its peers."""
+    """A node echoes the value that it received from the sender, but its peers' messages make it
+    send READY for a different value.
+    """
     return any(p.readied and p.echoed and p.readied != p.echoed for p in system.correct(Process))

@@ -22,7 +22,7 @@ class TwoFaced(Sender):
 
 
 class Contrary(Process):
-    """The node broadcasts the opposite of every value that it should echo or be ready for."""
+    """The node sends the opposite value in every ECHO and READY."""
 
     @upon(Send)
     def echo(self, src: Pid, value: Value) -> None:

@@ -59,7 +59,7 @@ START = Vote(0, "prepare", ())
 
 
 class Client(pbft.Client):
-    """A PBFT client that starts with the leader of view 1."""
+    """A client that works as in PBFT, and sends its first request to the leader of view 1."""
 
     v: View = 1
 
@@ -96,7 +96,9 @@ class Orderer(Role):
             self.propose()
 
     def is_genuine(self, m: Signed[Operation]) -> bool:
-        """Only clients issue requests: a Byzantine leader could sign one of its own."""
+        """Return whether the request was signed by a client and not by a replica. Otherwise a
+        Byzantine leader could invent a request and sign it itself.
+        """
         return m.by not in self.replicas
 
     def propose(self) -> None:
@@ -136,8 +138,8 @@ class Orderer(Role):
         self.enter(self.v if alone else self.v + 1)
 
     def join(self, src: Pid, v: View) -> None:
-        """Join a later view, or re-enter the current one, once f+1 replicas ask for it: at least
-        one of them is honest.
+        """Record the view that the sender has entered. Once f+1 replicas have announced a later
+        view, or the current one, enter it too: at least one of them is honest.
         """
         self.views |= {src: v}
         mine = self.views.get(self.pid, 0)
@@ -222,7 +224,9 @@ class Replica(Orderer):
 
     @upon(Prepare)
     def prepare(self, src: Pid, v: View, chain: Chain, high: QC) -> None:
-        """Prepare phase: vote for the chain if it extends its certificate and is safe."""
+        """Prepare phase: vote for the proposed chain if it extends the chain that the attached
+        quorum certificate certifies, and satisfies the safeNode rule.
+        """
         due = src == self.leader(v) and v >= self.v and self.is_near(v, certified(high).v)
         if due and self.valid(high) and extends(chain, certified(high).chain):
             if not (self.safe(chain, high) and all(map(self.is_genuine, chain))):
@@ -235,7 +239,9 @@ class Replica(Orderer):
             self.vote(v, "prepare", chain)
 
     def safe(self, chain: Chain, high: QC) -> bool:
-        """Apply the safeNode rule: the chain extends the lock, or has a QC from a later view."""
+        """Return whether it is safe to vote for the chain (the safeNode rule): it extends the
+        locked chain, or its quorum certificate is from a later view than the lock.
+        """
         locked = certified(self.lock)
         return extends(chain, locked.chain) or certified(high).v > locked.v
 
@@ -264,7 +270,9 @@ class Replica(Orderer):
                 self.watch()
 
     def shows(self, qc: QC, phase: Phase) -> bool:
-        """Check that a certificate is valid, for this phase and not stale, and enter its view."""
+        """Return whether the quorum certificate is valid, belongs to `phase` and is not from an
+        earlier view. If so, advance to its view.
+        """
         said = certified(qc)
         if not (qc and self.valid(qc) and said.phase == phase and said.v >= self.v):
             return False
@@ -272,7 +280,9 @@ class Replica(Orderer):
         return True
 
     def vote(self, v: View, phase: Phase, chain: Chain) -> None:
-        """Vote at most once per phase and view, and never in an earlier one."""
+        """Send the leader a vote, unless this replica has already voted in this or a later phase or
+        view.
+        """
         if self.may_vote(v, phase):
             self.voted = (v, PHASES.index(phase) + 1)
             self.send(Vote(v, phase, chain), to=self.leader(v))
@@ -369,7 +379,9 @@ workload = pbft.workload
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """Return what the leader of view 1 may forge: a PREPARE or a QC for any request."""
+    """Return the messages that a Byzantine leader of view 1 may forge: a PREPARE or a quorum
+    certificate for any client request.
+    """
     replicas = [node for node in nodes if isinstance(node, Replica)]
     first, leader, *others = [replica.pid for replica in replicas]
     quorum = [leader, first, *others][: replicas[0].quorum()]
@@ -413,7 +425,9 @@ def one_certificate(system: System) -> Verdict:
 
 @always("HS.S3", sees=[certificates, locks], label="No hidden lock")
 def no_hidden_lock(system: System) -> Verdict:
-    """If a correct replica locks a chain, f+1 correct ones hold a certificate at least as high."""
+    """If a correct replica locks a chain, f+1 correct replicas hold a certificate from the lock's
+    view or a later one.
+    """
     loyal = honest(system)
     known = dict.fromkeys(loyal, 0)
     for pid, qc in system.seen(certificates):

@@ -52,7 +52,9 @@ class Replica(Orderer):
     # ---- the leader
 
     def propose(self) -> None:
-        """Propose a block while requests are waiting or recent blocks still need successors."""
+        """As the leader, propose one block in this view if requests are waiting, or if a recent
+        block needs more blocks after it before it can be decided.
+        """
         done = certified(self.high)
         asked = [*self.views.values()].count(self.v) >= self.quorum()
         ready = asked or view(done) == self.v - 1
@@ -101,7 +103,9 @@ class Replica(Orderer):
                 self.send(Vote(chain), to=self.leader(v + 1))
 
     def is_safe(self, chain: Chain, justify: QC) -> bool:
-        """Apply the safeNode rule: the chain extends the lock, or has a QC from a later view."""
+        """Return whether it is safe to vote for the chain (the safeNode rule): it extends the
+        locked chain, or its quorum certificate is from a later view than the lock.
+        """
         extends = chain[: len(self.lock)] == self.lock
         return extends or view(certified(justify)) > view(self.lock)
 
@@ -116,8 +120,9 @@ class Replica(Orderer):
             self.execute(self.decided(chain))
 
     def decided(self, chain: Chain) -> Chain:
-        """Return the prefix up to the last block that is followed by two from consecutive views.
-        Every block of a certified chain is certified, because its successor was built on that.
+        """Return the decided prefix of a certified chain. It ends at the last block that starts a
+        run of three blocks from consecutive views. All blocks of a certified chain are certified,
+        because each block was proposed with a certificate for its predecessor.
         """
         views = [block.v for block in chain]
         ends = [i for i in range(1, len(chain) - 1) if self.in_a_row(*views[i - 1 : i + 2])]
@@ -139,7 +144,9 @@ class Replica(Orderer):
     # ---- views
 
     def enter(self, v: View) -> None:
-        """Enter view v, and resend the last vote to its leader, since the previous one failed."""
+        """Enter view v and announce it. Resend this replica's last vote to the new leader, because
+        the previous leader may have failed to form a certificate.
+        """
         self.follow(v)
         if self.voted:
             self.send(Vote(self.voted), to=self.leader(v))

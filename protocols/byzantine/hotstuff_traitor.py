@@ -4,7 +4,7 @@ from protocols.byzantine.hotstuff import Prepare, Replica
 
 
 class Revisionist(Replica):
-    """The leader proposes a new chain, as if nothing had been certified."""
+    """The leader proposes a chain that starts from scratch, ignoring all certified chains."""
 
     def propose(self) -> None:
         if self.pid == self.leader(self.v) and self.proposed < self.v and self.waiting:

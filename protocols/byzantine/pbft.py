@@ -242,7 +242,10 @@ class Orderer(Role):
             self.execute()
 
     def takes(self, src: Pid, v: View, n: int) -> bool:
-        """Return whether to log a vote. Later views count, as votes may overtake their NEW-VIEW."""
+        """Return whether a PREPARE or COMMIT should be logged: it is from a replica, within the
+        water marks, and not from an earlier view. Votes of later views are kept, because they may
+        arrive before the NEW-VIEW message.
+        """
         return src in self.replicas and v >= self.v and self.fits(n)
 
     def fits(self, n: int) -> bool:
@@ -250,7 +253,7 @@ class Orderer(Role):
         return self.low() < n <= self.h + 2 * self.period
 
     def low(self) -> int:
-        """Return the low water mark: sequence numbers up to it are settled."""
+        """Return the low water mark, which is the sequence number of the last stable checkpoint."""
         return self.h
 
     def execute(self) -> None:
@@ -276,7 +279,9 @@ class Orderer(Role):
         self.watch()
 
     def unexecuted(self) -> Map[Digest, Signed[Operation]]:
-        """Return the requests that are neither executed nor superseded by the same client."""
+        """Return the waiting requests that still need to be executed. A request is dropped once it,
+        or a later request of the same client, has been executed.
+        """
         return Map((d, m) for d, m in self.waiting.items() if self.is_new(m))
 
     def report(self, client: Pid, t: int, result: Value) -> None:
@@ -286,7 +291,9 @@ class Orderer(Role):
     # ---- certificates
 
     def quorum(self) -> int:
-        """Return the size at which two quorums share f+1 replicas: 2f+1, unless n > 3f+1."""
+        """Return the smallest quorum size at which any two quorums share f+1 replicas. This is 2f+1
+        when n = 3f+1.
+        """
         return max(2 * self.f, (len(self.replicas) + self.f) // 2) + 1
 
     def proposals(self) -> list[PrePrepare]:
@@ -305,7 +312,9 @@ class Orderer(Role):
         return found
 
     def committed(self, p: PrePrepare) -> bool:
-        """Return whether p is next in order and has COMMITs from this replica and 2f others."""
+        """Return whether proposal `p` can be executed: it has the next sequence number, and a
+        quorum of replicas, including this one, has sent COMMIT for it.
+        """
         prepared = self.signers(self.log, Commit(p.v, p.n, p.d))
         return p.n == self.executed + 1 and self.pid in prepared and len(prepared) >= self.quorum()
 
@@ -342,8 +351,9 @@ class Orderer(Role):
                 self.send(Fetch(self.h), to={*self.replicas} - {self.pid})
 
     def retransmit(self) -> None:
-        """Resend FETCH or CHECKPOINT. A view change cannot help if lost messages keep the next
-        sequence number outside the water marks.
+        """Resend FETCH if the state of the last stable checkpoint is missing, or CHECKPOINT if the
+        next sequence number is above the high water mark. A view change would not resolve either
+        stall.
         """
         if self.executed < self.low():
             self.send(Fetch(self.low()), to={*self.replicas} - {self.pid})
@@ -390,7 +400,9 @@ class Orderer(Role):
         self.retransmit()
 
     def view_change(self) -> Message:
-        """Build the VIEW-CHANGE message: certificates, or claims if nothing is signed."""
+        """Build the VIEW-CHANGE message. It reports the prepared requests as signed certificates,
+        or as unsigned claims in the variant without signatures.
+        """
         raise NotImplementedError
 
     def join(self, src: Pid, v: View) -> None:
@@ -495,7 +507,9 @@ class Replica(Orderer):
 
     @upon(NewView)
     def new_view(self, src: Pid, v: View, V: Changes, O: Proposals) -> None:
-        """Enter the new view if 2f+1 VIEW-CHANGEs justify it and the reissued proposals."""
+        """Enter the new view if the NEW-VIEW message is valid: it contains 2f+1 VIEW-CHANGE
+        messages, and the proposals that it reissues follow from them.
+        """
         if self.is_due(src, v) and self.justified(src, v, V, O):
             for change in V:
                 self.forget(change.body.C)
@@ -608,7 +622,9 @@ def workload(nodes: Nodes) -> list[tuple[Pid, Call]]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """Return the forgeries for views 0 and 1, and a VIEW-CHANGE that hides all certificates."""
+    """Return the messages that a Byzantine replica may forge in views 0 and 1, including a
+    VIEW-CHANGE that omits all its certificates.
+    """
     replicas = [node.pid for node in nodes if isinstance(node, Orderer)]
     empty = ViewChange(1, frozenset(), frozenset())
     hiding = ((src, dst, empty) for src, dst in permutations(replicas, 2))

@@ -66,7 +66,9 @@ class Replica(Orderer):
         return max(self.h, self.base.n)
 
     def is_genuine(self, m: Signed[Operation]) -> bool:
-        """Return whether the request has a client's MAC. A name alone proves nothing."""
+        """Return whether the request carries a client's MAC. Without one, any node could have put
+        the client's name on it.
+        """
         return isinstance(m, Tagged) and super().is_genuine(m)
 
     def view_change(self) -> Message:
@@ -117,8 +119,8 @@ class Replica(Orderer):
         return sum(c == change for (_, whose), c in self.heard.items() if whose == of)
 
     def begin_view(self) -> None:
-        """Send NEW-VIEW once enough confirmed VIEW-CHANGEs determine every open number, and the
-        selected requests are available.
+        """As the new primary, send NEW-VIEW once the confirmed VIEW-CHANGE messages determine a
+        request for every unfinished sequence number, and this replica has all those requests.
         """
         direct = {of: c for (src, of), c in self.heard.items() if src == of and c.v == self.v}
         sure = {of: c for of, c in direct.items() if self.witnesses(of, c) >= self.quorum()}
@@ -129,7 +131,9 @@ class Replica(Orderer):
             self.send(NewView(self.v, Map(sure), O), to=self.replicas)
 
     def choice(self, changes: Collection[ViewChange]) -> dict[int, Digest] | None:
-        """Select the request for each open number, or return None to wait for more VIEW-CHANGEs."""
+        """Select the request to reissue for each sequence number after the new view's checkpoint.
+        Return None if more VIEW-CHANGE messages are needed to choose safely.
+        """
         base = self.shared_checkpoint(changes)
         if base is None:
             return None
@@ -152,7 +156,9 @@ class Replica(Orderer):
         return chosen
 
     def backed(self, replicas: int) -> bool:
-        """Return whether this many claims prove that an honest replica accepted the proposal."""
+        """Return whether more than f replicas claim to have accepted a proposal, so that at least
+        one of the claims is honest.
+        """
         return replicas > self.f
 
     def shared_checkpoint(self, changes: Collection[ViewChange]) -> Checkpoint | None:
@@ -175,7 +181,9 @@ class Replica(Orderer):
             self.follow(NewView(v, V, O))
 
     def follow(self, offer: NewView) -> None:
-        """Enter the view if each VIEW-CHANGE was received directly or confirmed by f+1 replicas."""
+        """Enter the view of a NEW-VIEW message once every VIEW-CHANGE in it is verified: received
+        directly from its author, or confirmed by f+1 replicas.
+        """
         self.offer = offer
         for of, change in offer.V.items():
             if self.heard.get((of, of)) != change and self.witnesses(of, change) <= self.f:
@@ -195,8 +203,9 @@ class Replica(Orderer):
 
     @upon(State)
     def catch_up(self, src: Pid, C: Stable, snapshot: Snapshot) -> None:
-        """Install a snapshot only if it matches directly received CHECKPOINTs or the view's
-        starting checkpoint. In the second case, help to make that checkpoint stable.
+        """State transfer: install a snapshot only if its digest matches the CHECKPOINT messages
+        received directly, or the checkpoint from which this view started. In the second case, also
+        broadcast that checkpoint so that it can become stable.
         """
         super().catch_up(src, self.C, snapshot)
         if self.executed < self.base.n and self.base.d == digest(snapshot):

@@ -6,7 +6,9 @@ from protocols.byzantine.pbft_mac import Replica
 
 @breaks("BF.S2", search="mac_single_claim --until 2 --timers 0 --walks 20000")
 class SingleClaim(Replica):
-    """A replica trusts a single claim of being prepared, as if it were a certificate."""
+    """A replica believes a single replica's claim to have prepared a request, as if the claim were
+    a certificate.
+    """
 
     def backed(self, replicas: int) -> bool:
         return True

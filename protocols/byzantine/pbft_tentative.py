@@ -62,7 +62,9 @@ class Client(pbft.Client):
         self.hear(src, v, t, (None, result))
 
     def hear(self, src: Pid, v: View, t: int, answer: tuple[View | None, Value]) -> None:
-        """Accept a result after 2f+1 matching replies. Tentative ones must be from one view."""
+        """Accept a result after 2f+1 matching replies. All tentative replies among them must come
+        from the same view.
+        """
         if self.pending is None or t != self.t or src not in self.replicas:
             return
         self.replies |= {src: answer}

@@ -35,7 +35,9 @@ class NoCertificates(Replica):
 
 @breaks("BF.S2", search="--set clients=2 --timers 5 --walks 50000")
 class Hasty(Replica):
-    """A replica executes a request as soon as it is prepared, although no other replica may be."""
+    """A replica executes a request as soon as it has prepared it, skipping the commit phase. It may
+    be the only replica that has prepared the request.
+    """
 
     def committed(self, p: PrePrepare) -> bool:
         return p.n == self.executed + 1 and (p.v, p.n, p.d) in self.prepared(self.log)

@@ -108,7 +108,9 @@ class Site(commit.TransactionManager, commit.ResourceManager):
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """Honor a logged vote, and restart the timer: the others may have decided meanwhile."""
+        """After a crash, report the logged vote again and restart the timer, so that this site
+        learns any outcome that was decided while it was down.
+        """
         if self.vote is not None:
             self.output(Voted(self.vote))
             self.set_timer(Impatience())
@@ -148,7 +150,9 @@ decided = commit.decided
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each site's vote and locks. A site in doubt waits for consensus, not for one site."""
+    """Each site's vote and locks. A site that has voted but does not know the outcome waits for
+    consensus, so it does not depend on any single site.
+    """
     disks = {s.pid: "its vote" if s.vote else "" for s in system.all(Site)}
     waits = {s.pid: ["consensus"] * (s.vote == "yes" and not s.decided) for s in system.all(Site)}
     return commit.site_table(system, disks, waits)

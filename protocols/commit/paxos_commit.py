@@ -98,7 +98,9 @@ class Learner(Member):
             self.conclude(outcome)
 
     def chosen(self) -> Outcome | None:
-        """Return abort if any instance chose "aborted", commit if all chose "prepared", or None."""
+        """Return the transaction's outcome, or None if it is not known yet. It is abort if any
+        participant's Paxos instance chose "aborted", and commit if all chose "prepared".
+        """
         votes = Counter(vote for values in self.reports.values() for vote in values.items())
         values = [value for (_, value), n in votes.items() if n >= majority(self.acceptors)]
         if "aborted" in values:
@@ -109,7 +111,10 @@ class Learner(Member):
         """Act on the outcome. Each role overrides this."""
 
     def wind_down(self, outcome: Outcome, timer: Timer) -> None:
-        """Keep the timer only for an abort: after a commit, all are prepared and will inquire."""
+        """Cancel the timer after a commit, and keep it running after an abort so that the abort is
+        resent. A commit needs no resending: every participant is prepared and will ask for the
+        outcome.
+        """
         if outcome == "commit":
             self.cancel_timer(timer)
         else:
@@ -134,8 +139,8 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Begin)
     def begin(self) -> None:
-        """Prepare, and start the leader. A leader colocated with an acceptor is started by the vote
-        itself.
+        """Start the commit: prepare, and ask the first leader to start. A leader colocated with an
+        acceptor needs no such request, because it starts when it receives the vote.
         """
         self.prepare_now()
         if self.leaders[0] not in self.acceptors:
@@ -166,7 +171,9 @@ class Participant(Learner, commit.ResourceManager):
 
     @upon(Impatience)
     def call_leader(self) -> None:
-        """On a timeout, contact the next leader if prepared, or retransmit an abort."""
+        """Handle a timeout. A prepared participant asks the next leader for the outcome; one that
+        has aborted retransmits the abort.
+        """
         if self.state == "prepared":
             self.called = (self.called + 1) % len(self.leaders)
             self.send(Start(), to=self.leaders[self.called])
@@ -297,7 +304,9 @@ class Leader(Learner, commit.TransactionManager):
 
     @upon(Timeout)
     def lead(self) -> None:
-        """Phase 1a: votes are missing, so take over from the participants or another leader."""
+        """Phase 1a: on a timeout without an outcome, start a higher ballot to resolve the missing
+        votes. If the outcome is abort, retransmit it instead.
+        """
         if self.phase != "done":
             self.round += 1
             self.phase = "asks"
@@ -309,8 +318,8 @@ class Leader(Learner, commit.TransactionManager):
 
     @upon(Promise)
     def command(self, src: Pid, n: Number, votes: Votes) -> None:
-        """Phase 2a: for each instance, propose the highest-ballot value that a majority reports, or
-        "aborted" if there is none.
+        """Phase 2a: once a majority has promised, propose a value for each participant's Paxos
+        instance: the reported value with the highest ballot, or "aborted" if none was reported.
         """
         if n != (self.round, self.pid) or self.phase != "asks":
             return

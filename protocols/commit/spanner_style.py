@@ -79,7 +79,9 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
             self.conclude()
 
     def conclude(self) -> None:
-        """Phase 2: propose the outcome. It is a replicated record too, so any zone may write it."""
+        """Phase 2: propose abort if any shard voted to abort, or commit once all are prepared. The
+        outcome is decided by consensus, like the votes, so any zone may propose it.
+        """
         votes = [self.known.get(zone) for zone in self.zones]
         if OUTCOME not in self.known and ("aborted" in votes or None not in votes):
             outcome: Outcome = "abort" if "aborted" in votes else "commit"
@@ -87,7 +89,9 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
 
     @upon(Impatience)
     def take_over(self) -> None:
-        """On a timeout, take over from a slow or crashed zone, one record at a time."""
+        """On a timeout, act for a slow or crashed zone: propose "aborted" for the first missing
+        vote, or propose the outcome if all votes are known.
+        """
         if OUTCOME not in self.known:
             self.coordinates = True
             missing = [zone for zone in self.zones if zone not in self.known]
@@ -118,7 +122,9 @@ class Zone(commit.TransactionManager, commit.ResourceManager):
             self.output(Granted(tx))
 
     def recover(self) -> None:
-        """Restart the timer after a vote, to relearn the records from the other zones."""
+        """If this zone had voted before the crash, restart the timer, so that it learns the votes
+        and the outcome from the other zones again.
+        """
         if self.voted:
             self.set_timer(Impatience())
 
@@ -158,7 +164,9 @@ decided = commit.decided
 
 @picture(sees=commit.sites.sees)
 def sites(system: System) -> Table:
-    """Each zone with its shard's replicated record. A zone in doubt waits for any majority."""
+    """Each zone and the replicated vote of its shard. A zone that has voted can learn the outcome
+    from any majority of the zones.
+    """
     zones = system.all(Zone)
     records = {name: value for z in zones for name, value in z.known.items()}
     disks = {z.pid: records.get(z.pid, "") for z in zones}

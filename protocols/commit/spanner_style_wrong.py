@@ -6,7 +6,9 @@ from protocols.commit.spanner_style import Zone
 
 @breaks("AC.S1", search="--set n=2")
 class CountsUnwritten(Zone):
-    """A zone treats a record as decided when it proposes it, but consensus may decide otherwise."""
+    """A zone treats a vote or an outcome as decided as soon as it proposes it, although consensus
+    may decide a different value.
+    """
 
     def write(self, name: str, value: str) -> None:
         super().write(name, value)

@@ -215,8 +215,9 @@ class Voter(Site, commit.ResourceManager):
             self.output(Granted(tx))
 
     def turn(self) -> int:
-        """Return the number of silent ticks after which this site takes over. Turns are staggered,
-        so a running site finishes before the next one starts.
+        """Return how many ticks this site waits without a message before it takes over as
+        coordinator. Each site waits two ticks longer than the previous one, so that one finishes
+        before the next starts.
         """
         return 2 * self.participants.index(self.pid) + 2
 
@@ -231,7 +232,9 @@ class Voter(Site, commit.ResourceManager):
 
 
 class Participant(Voter):
-    """A participant with Skeen's termination: running sites decide from their joint states."""
+    """A participant with Skeen's termination protocol: if the coordinator fails, the running sites
+    decide the outcome from their combined states.
+    """
 
     states: frozenset[State] = frozenset()
 
@@ -258,7 +261,9 @@ class Participant(Voter):
             self.wait()
 
     def wait(self) -> None:
-        """Count a silent tick. On this site's turn, ask the others for their states."""
+        """Count a tick without a message. When the count reaches this site's limit (`turn`), take
+        over as coordinator and ask the other sites for their states.
+        """
         self.silence += 1
         if self.silence == self.turn():
             self.leads = "asks"
@@ -267,8 +272,8 @@ class Participant(Voter):
 
     @upon(StateReq)
     def report(self, src: Pid) -> None:
-        """Report the state, but keep counting ticks: the sender may have crashed before it reached
-        the other sites.
+        """Send this site's state to a new coordinator. Do not restart the timeout, because that
+        coordinator may have crashed before its request reached the other sites.
         """
         if not self.away:
             self.send(StateIs(self.state), to=src)
@@ -306,9 +311,9 @@ class QuorumCoordinator(Coordinator):
 
 
 class QuorumParticipant(Voter):
-    """A participant with quorum termination. A timeout proves nothing, so a decision needs a
-    majority. Attempts are numbered and the latest one found wins; otherwise one majority could
-    commit after another has aborted.
+    """A participant with a quorum-based termination protocol. A timeout does not prove a crash, so
+    every decision needs a majority. Termination attempts are numbered, and each adopts the state of
+    the latest earlier one; otherwise one majority could commit after another has aborted.
     """
 
     promised: Attempt = stable(FIRST)
@@ -317,7 +322,9 @@ class QuorumParticipant(Voter):
 
     @upon(PreCommit)
     def precommit(self, src: Pid) -> None:
-        """Precommit in the coordinator's attempt, unless a later attempt was promised."""
+        """Precommit at the original coordinator's request, unless this site has already joined a
+        later termination attempt.
+        """
         self.silence = 0
         if self.state in ("w", "p") and self.promised == FIRST:
             self.state = "p"
@@ -333,7 +340,7 @@ class QuorumParticipant(Voter):
                 self.lead()
 
     def lead(self) -> None:
-        """Start a new attempt: ask a majority to promise to ignore earlier ones."""
+        """Start a new termination attempt: ask a majority to promise to ignore earlier attempts."""
         self.leads = "asks"
         self.found = Map()
         self.acks = frozenset()
@@ -350,8 +357,9 @@ class QuorumParticipant(Voter):
 
     @upon(Elected)
     def choose_state(self, src: Pid, n: Attempt, moved: Attempt, state: State) -> None:
-        """Adopt the state of the latest attempt that a majority reports. If none of them has
-        precommitted in it, no site has committed, so move toward abort.
+        """Once a majority has reported, find the latest termination attempt in the reports. If a
+        site precommitted in that attempt, ask all sites to precommit. Otherwise no site can have
+        committed, so ask them to prepare to abort.
         """
         if self.leads != "asks" or n != self.promised:
             return

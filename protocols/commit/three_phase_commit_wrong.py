@@ -6,8 +6,8 @@ from protocols.commit.three_phase_commit import Participant, StateReq
 
 @breaks("AC.S1", search="--crashes 1")
 class Naive(Participant):
-    """On a timeout, a participant decides from its own state: abort in w, commit in p. Other
-    participants may be in a different state.
+    """On a timeout, a participant decides from its own state alone: it aborts if it is waiting (w)
+    and commits if it is precommitted (p). Other participants may be in a different state.
     """
 
     @upon(Tick)
@@ -29,7 +29,9 @@ class SkipsPhase(Participant):
 
 @breaks("AC.S1", search="--crashes 2 --recoveries 1")
 class CommitsOnReturn(Participant):
-    """A site that recovers in state p commits, although the others may have aborted meanwhile."""
+    """A site that recovers in the precommitted state (p) commits, although the others may have
+    aborted meanwhile.
+    """
 
     def recover(self) -> None:
         if self.state == "p":

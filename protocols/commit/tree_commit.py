@@ -80,7 +80,9 @@ class Site(commit.TransactionManager, commit.ResourceManager):
         return len(self.votes) == len(self.below)
 
     def say(self, vote: Ballot) -> None:
-        """Log the vote and send it to the parent. A "no", or the root's vote, fixes the outcome."""
+        """Log this site's vote and send it to the parent. A "no" aborts the transaction at once,
+        and a "yes" at the root commits it.
+        """
         self.vote = vote
         self.output(Voted(vote))
         if vote == "no" or self.above is None:
@@ -164,7 +166,7 @@ class Site(commit.TransactionManager, commit.ResourceManager):
 
 
 def setup(n: int = 5, width: int = 2) -> Nodes:
-    """n sites, of which each calls up to `width` others."""
+    """n sites arranged in a tree with p1 at the root. Each has up to `width` children."""
     if n < 1 or width < 1:
         raise ValueError("n and width must be at least 1")
     p = pids("p", n)

@@ -99,7 +99,9 @@ class Coordinator(commit.TransactionManager):
 
     @upon(Request)
     def begin_with(self, src: Pid) -> None:
-        """Treat the first participant's Prepared message as the request (Lamport and Gray)."""
+        """Start the commit when the first participant reports that it is prepared, and count that
+        message as its "yes" vote (Lamport and Gray's variant).
+        """
         self.collect(src, "yes")
         self.begin()
 
@@ -133,7 +135,9 @@ class Coordinator(commit.TransactionManager):
 
     @upon(Ack)
     def acknowledge(self, src: Pid) -> None:
-        """Record an ack. After the last one, no participant will inquire, so log END and forget."""
+        """Record an acknowledgment of the decision. After the last one no participant will ask for
+        the outcome, so log END and forget the transaction.
+        """
         if self.phase in ("committed", "aborted"):
             self.acks |= {src}
             if self.acks >= self.concerned():
@@ -147,8 +151,9 @@ class Coordinator(commit.TransactionManager):
             self.set_timer(Resend())
 
     def recover(self) -> None:
-        """Redo a logged decision, and abort a transaction that was only begun or is unknown. An
-        unknown transaction is never restarted: its id shows that it predates this restart.
+        """Recover from the log: announce a logged decision again, and abort if none is logged. A
+        transaction with no log record is aborted too, because its id shows that it began before the
+        crash.
         """
         self.phase = "forgotten"
         if "END" not in self.log:
@@ -253,8 +258,8 @@ class Participant(commit.ResourceManager):
 
     @upon(Decision)
     def obey(self, src: Pid, outcome: Outcome) -> None:
-        """Phase 2: apply and acknowledge the decision. A read-only participant, which has logged
-        nothing, agrees with either outcome.
+        """Phase 2: apply the coordinator's decision, and acknowledge it unless it is the presumed
+        outcome. A read-only participant has logged nothing, so it can acknowledge either outcome.
         """
         if self.state == "working" and outcome == "commit":  # invalid: it has not voted
             return
@@ -352,7 +357,9 @@ class Participant(commit.ResourceManager):
             self.state = "readonly"
 
     def may_prepare_unasked(self) -> bool:
-        """Return whether an unsolicited vote is safe. Presumed commit must log COLLECT first."""
+        """Return whether this participant may vote before it receives PREPARE. Under presumed
+        commit it may not, because the coordinator must log COLLECT first.
+        """
         return self.state == "working" and self.presume != "commit"
 
     def carry_out(self, outcome: Outcome) -> None:

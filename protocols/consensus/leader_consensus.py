@@ -47,13 +47,15 @@ class Process(Role):
 
     @upon(Suggest)
     def hear(self, src: Pid, value: Value) -> None:
-        """Adopt the first suggestion received, if the leader has no proposal of its own."""
+        """Adopt a value that another process suggests, unless this process already has a value."""
         if self.value is None:
             self.value = value
         self.act()
 
     def act(self) -> None:
-        """Broadcast the decision if this process leads; otherwise send the leader a suggestion."""
+        """If this process is the leader, broadcast its value as the decision. Otherwise send the
+        value to the leader as a suggestion.
+        """
         if self.value is None or self.leader is None or self.decision is not None:
             return
         if self.leader == self.pid:

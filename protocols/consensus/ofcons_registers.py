@@ -67,7 +67,9 @@ class Process(Role):
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Enter the next ballot (i, i+n, i+2n, ...), unless one is already in progress."""
+        """Start this process's next ballot by writing it to its register, unless a ballot is in
+        progress. Process i uses the ballots i, i+n, i+2n, ...
+        """
         if self.phase == "idle":
             self.ballot += len(self.all) if self.ballot else self.i
             self.proposal, self.phase = value, "entering"
@@ -93,7 +95,9 @@ class Process(Role):
         self.judge()
 
     def judge(self) -> None:
-        """Once all registers are read, abort on a higher ballot; otherwise impose or decide."""
+        """Once all registers are read, abort if any holds a higher ballot. Otherwise write (impose)
+        a value after the first pass of reads, and decide that value after the second.
+        """
         if len(self.seen) < len(self.all):
             return
         if max(entry.entered for entry in self.seen.values()) > self.ballot:
@@ -106,7 +110,9 @@ class Process(Role):
             self.output(Decided(self.own.value))
 
     def suitable_value(self) -> Value | None:
-        """Return the value of the highest imposed ballot, which may be decided, or the proposal."""
+        """Return the value that is safe to write in this ballot: the one written in the highest
+        ballot, which may already be decided, or this process's proposal if there is none.
+        """
         last = max(self.seen.values(), key=lambda entry: entry.imposed)
         return last.value if last.imposed else self.proposal
 

@@ -40,7 +40,9 @@ class Retry(Timer, label="retry"): pass
 
 
 class Process(Role):
-    """A process that calls ofcons while it is the leader, one call at a time, until it decides."""
+    """A process that proposes to obstruction-free consensus (ofcons) while Omega names it as the
+    leader. It makes one call at a time, and retries until it decides.
+    """
 
     backoff: Instant
     omega: Role = layer()
@@ -61,13 +63,17 @@ class Process(Role):
 
     @upon(Leader)
     def follow(self, who: Pid) -> None:
-        """Record Omega's new leader, and call ofcons if it is this process."""
+        """Record the leader that Omega names. If it is this process, propose to obstruction-free
+        consensus.
+        """
         self.leader = who
         self.look()
 
     @upon(Retry)
     def look(self) -> None:
-        """Run the loop once: call ofcons if this process is the leader and has a value."""
+        """Propose to obstruction-free consensus if this process is the leader, has a value, has not
+        decided and has no call in progress.
+        """
         over = self.calling or self.decided is not None
         if over or self.leader != self.pid or self.mine is None:
             return
@@ -83,7 +89,9 @@ class Process(Role):
 
     @upon(Decided)
     def decide(self, value: Value) -> None:
-        """Decide the value that ofcons reports, which may come from another process's call."""
+        """Decide the value that obstruction-free consensus reports, which another process may have
+        proposed.
+        """
         self.calling = False
         self.cancel_timer(Retry())
         if self.decided is None:
@@ -105,8 +113,9 @@ def setup(
     idempotent_read: bool = False,
     jump: bool = False,
 ) -> Nodes:
-    """Processes p1 to pn on top of a failure detector and the hardened Synod. `backoff` is how long
-    a leader waits after an abort in a timed model. The last three options belong to Synod.
+    """Processes p1 to pn on top of a failure detector and the Synod protocol, in the form that
+    tolerates unreliable links. `backoff` is how long a leader waits after an abort in a timed
+    model. The last three options are passed to Synod.
     """
     if backoff < 0:
         raise ValueError("backoff must not be negative")
@@ -119,12 +128,14 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """The lecture's model plus crash recovery. The layers add their own assumptions."""
+    """The lecture's system model, extended with crash recovery. The assumptions of the failure
+    detector and of Synod also apply.
+    """
     return Model(links=("duplicating", "reordering"), crashes=(len(nodes) - 1) // 2)
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Every process proposes. A scripted Omega is told to elect p1."""
+    """Every process proposes a value. If the leader detector is scripted, it is set to p1."""
     proposals: list[Ask] = [(node.pid, Propose(f"v{i}")) for i, node in enumerate(nodes, start=1)]
     told = [node.pid for node in nodes if any(Appoint in p.handlers for _, p in stack(node))]
     return proposals + [(pid, Appoint("p1")) for pid in told]
@@ -150,7 +161,9 @@ decided = consensus.termination(Process)
     ("p1", Propose("v1")), ("p2", Propose("v2")), ("p1", Appoint("p1")), ("p2", Appoint("p2"))
 )
 def two_leaders(system: System) -> Verdict:
-    """Omega has not stabilized: two processes each act as the leader and call ofcons."""
+    """The leader detector Omega has not stabilized: two processes both act as the leader and
+    propose.
+    """
     return sum(process.calling for process in system.up(Process)) > 1
 
 

@@ -16,8 +16,8 @@ from protocols.consensus.omega_consensus import Process, Retry
     "--timers 1",
 )
 class NeverLooksAgain(Process):
-    """A process that was once the leader keeps calling until it decides, without consulting Omega
-    again. It may duel forever with later leaders.
+    """A process that was once the leader keeps proposing until it decides, without consulting Omega
+    again. It and later leaders may abort each other's ballots forever.
     """
 
     @upon(Retry)
@@ -38,8 +38,8 @@ class NeverLooksAgain(Process):
     "--ask 'p1 Appoint who=p2' --ask 'p1 Appoint who=p1' --timers 0",
 )
 class Impatient(Process):
-    """A process calls whenever Omega names it, even if its last call has not returned. If Omega
-    switches away and back, the process aborts its own ballot.
+    """A process proposes whenever Omega names it as the leader, even if its previous proposal is
+    still in progress. If Omega switches away and back, the process aborts its own ballot.
     """
 
     @upon(Leader)
@@ -72,7 +72,9 @@ class SureOfItself(Process):
     "--ask 'p1 Appoint who=p1' --ask 'p2 Appoint who=p2' --timers 1",
 )
 class OwnValue(Process):
-    """After a successful call, a process decides its own value instead of the returned one."""
+    """When obstruction-free consensus returns a value, the process decides its own proposal
+    instead.
+    """
 
     @upon(Decided)
     def decide(self, value: Value) -> None:

@@ -71,7 +71,7 @@ class Process(Role):
     acks: frozenset[Pid] = frozenset()
 
     def start(self) -> None:
-        """Set up this process's ballots i, i+n, i+2n, ...; each proposal takes the next one."""
+        """Initialize the ballot number, so that process i uses the ballots i, i+n, i+2n, ..."""
         self.ballot = self.i - len(self.all)
 
     def recover(self) -> None:
@@ -84,8 +84,8 @@ class Process(Role):
 
     @upon(CatchUp)
     def catch_up(self) -> None:
-        """After recovery, repeat a relay that the crash may have interrupted, or ask for a decision
-        that was announced in the meantime.
+        """After recovery, relay the stored decision again, since the crash may have interrupted the
+        relay. Without a decision, ask whether one was announced in the meantime.
         """
         message = Inquire() if self.decided is None else Decide(self.decided)
         self.send(message, to={*self.all} - {self.pid})
@@ -141,7 +141,9 @@ class Process(Role):
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, est_ballot: Ballot, est: Value | None) -> None:
-        """Collect a reply, with or without an estimate, and impose once a majority has replied."""
+        """Collect a reply to READ, which carries the sender's last accepted value, if any. Once a
+        majority has replied, send IMPOSE.
+        """
         if ballot != self.ballot or self.phase != "reading":
             return
         self.states |= {src: (est, est_ballot)}
@@ -149,7 +151,9 @@ class Process(Role):
             self.impose()
 
     def impose(self) -> None:
-        """Impose the highest-ballot estimate, which may already be chosen, or else the proposal."""
+        """Ask all processes to accept a value (IMPOSE): the reported value with the highest ballot,
+        which may already be chosen, or this process's proposal if none was reported.
+        """
         est, est_ballot = max(self.states.values(), key=lambda s: s[1], default=(None, 0))
         value = est if est_ballot > 0 else self.proposal
         if value is not None:
@@ -201,9 +205,10 @@ class Process(Role):
     search="--ask 'p1 Propose value=A' --ask 'p2 Propose value=B' --timers 0 --duplicates any",
 )
 class Literal(Process):
-    """The lecture's pseudocode. Ballots have no phases, so replies count whenever they arrive, and
-    a duplicate GATHER makes the proposer impose twice. Nothing is on disk. Only DECIDE follows the
-    hardened form, because the literal one would be relayed forever.
+    """A process that follows the lecture's pseudocode literally. It does not track a ballot's
+    phase, so late replies count and a duplicate GATHER makes it send IMPOSE twice. It stores
+    nothing on disk. The one deviation is that DECIDE is relayed only once, because the pseudocode
+    would relay it forever.
     """
 
     ballot: Ballot = 0
@@ -214,14 +219,18 @@ class Literal(Process):
 
     @upon(Abort)
     def abort(self, src: Pid, ballot: Ballot, seen: Ballot | None) -> None:
-        """`return abort`, even if the ballot has already ended."""
+        """Report the current ballot as aborted, even if it has already ended (the pseudocode's
+        `return abort`).
+        """
         if ballot == self.ballot:
             self.phase = "idle"
             self.output(Aborted(ballot))
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, est_ballot: Ballot, est: Value | None) -> None:
-        """Impose each time a majority of replies has accumulated."""
+        """Collect replies to READ, and send IMPOSE each time a majority has accumulated, even for a
+        second time in the same ballot.
+        """
         if ballot == self.ballot:
             self.states |= {src: (est, est_ballot)}
             if len(self.states) >= majority(self.all):
@@ -268,7 +277,9 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """The literal form needs reliable links; the hardened form tolerates unreliable ones."""
+    """The literal pseudocode needs reliable links. The hardened form, which adds checks to it,
+    tolerates unreliable links.
+    """
     crashes = (len(nodes) - 1) // 2
     if any(isinstance(node, Literal) for node in nodes):
         return Model(links=(), crashes=crashes, recovery=False)

@@ -51,7 +51,9 @@ class Decided(Message):   slot: int; operation: Operation
 
 
 class Process(services.Client):
-    """Keeps a private copy of the object, and makes one memory access at a time."""
+    """A process that keeps a private copy of the shared object, and makes one memory access at a
+    time.
+    """
 
     memory: Pid
     processes: tuple[Pid, ...]
@@ -72,7 +74,10 @@ class Process(services.Client):
             self.proceed()
 
     def proceed(self) -> None:
-        """Announce the operation; then, for each slot, read the register that has priority."""
+        """Take the next step of the pending operation. First announce it in this process's
+        register. Then, for each log slot, read the register of the process that has priority in
+        that slot; priority rotates among the processes.
+        """
         if self.asked is None:
             self.phase = "idle"
         elif self.announced != self.number:
@@ -87,14 +92,18 @@ class Process(services.Client):
 
     @upon(Announced)
     def compete(self, src: Pid, number: int) -> None:
-        """The others can now see the operation; start competing for slots."""
+        """Start competing for log slots, now that the operation is announced and other processes
+        can help to complete it.
+        """
         if src == self.memory and self.phase == "announcing":
             self.announced = number
             self.proceed()
 
     @upon(Loaded)
     def propose(self, src: Pid, operation: Operation | None) -> None:
-        """Propose the operation that has priority if it is pending, and otherwise your own."""
+        """Propose an operation for the current log slot: that of the process with priority in the
+        slot if it is still pending (helping), and otherwise this process's own.
+        """
         if src != self.memory or self.phase != "reading":
             return
         if self.asked is None or self.announced != self.number:
@@ -110,7 +119,9 @@ class Process(services.Client):
 
     @upon(Decided)
     def apply(self, src: Pid, slot: int, operation: Operation) -> None:
-        """Apply the winner of the slot, and return its result if it is your own operation."""
+        """Apply the operation decided for the current slot to the local copy. If it is this
+        process's own operation, return its result to the caller.
+        """
         if src == self.memory and self.phase == "proposing" and slot == self.slot:
             owner, number, f, value = operation
             self.state, result = services.applied(self.object, self.state, f, value)
@@ -153,7 +164,7 @@ class SharedMemory(Memory):
 
     @upon(Propose)
     def decide(self, src: Pid, slot: int, operation: Operation) -> None:
-        """A consensus object returns its first proposal to every caller."""
+        """Handle a proposal for a slot: the first one wins, and is returned to every caller."""
         if slot not in self.decided:
             self.decided |= {slot: operation}
         self.send(Decided(slot, self.decided[slot]), to=src)

@@ -63,15 +63,16 @@ class Process(election.Candidate):
 
     @upon(Tick)
     def tell(self) -> None:
-        """Start a round: send the claims queued in the previous one."""
+        """Start a round: send the successor the leadership claims queued in the previous round."""
         for claim in self.outbox:
             self.send(claim, to=self.next)
         self.outbox = ()
 
     @upon(Claim)
     def compare(self, src: Pid, lot: Lot, steps: int, alone: bool) -> None:
-        """Forward a higher claim, discard a lower one, and mark an equal one as a tie. A claim that
-        has made n hops is this process's own.
+        """Compare the number in a leadership claim with the one that this process drew. Forward a
+        higher claim, discard a lower one, and mark an equal one as a tie. A claim that has made n
+        hops is this process's own, back from its trip around the ring.
         """
         if self.active and steps == self.n:
             self.come_home(alone)
@@ -121,7 +122,9 @@ def setup(n: int = 3, coins: bool = True) -> Nodes:
 
 
 def model(nodes: Nodes) -> Model:
-    """Without coins, no algorithm can guarantee that a leader is elected."""
+    """Synchronous rounds. Without randomization (`coins`), no algorithm can guarantee that a leader
+    is elected.
+    """
     coins = all(node.coins for node in nodes if isinstance(node, Process))
     return Model(timing="rounds", recovery=False, gives_up=() if coins else ("chosen",))
 
@@ -149,7 +152,7 @@ def phases(system: System) -> int | None:
 
 @between(label="Symmetry")
 def all_alike(before: System, after: System) -> Verdict:
-    """Without coins, all processes are in the same state at the start of every round."""
+    """Without randomization, all processes are in the same state at the start of every round."""
     processes = after.all(Process)
     ticked = any(p.outbox for p in before.all(Process)) and not any(p.outbox for p in processes)
     states = {(p.leader is None, p.active, p.lot) for p in processes}

@@ -56,7 +56,9 @@ class Process(election.Candidate):
 
     @upon(NoCoordinator)
     def call_again(self) -> None:
-        """Restart the election. No reply to an earlier one can still be in flight."""
+        """Restart the election, because no leader was announced in time. By now, no reply to an
+        earlier election can still be in flight.
+        """
         self.unanswered = Map()
         self.call()
 
@@ -66,8 +68,8 @@ class Process(election.Candidate):
 
     @upon(Election)
     def take_over(self, src: Pid) -> None:
-        """Reply OK to a lower process. Then announce this process if it is the leader, or else
-        start its own election.
+        """Answer a lower process's ELECTION with OK. If this process is the leader, also announce
+        that; otherwise start an election unless it has already started one.
         """
         self.send(Ok(), to=src)
         if self.leader == self.pid:
@@ -77,7 +79,9 @@ class Process(election.Candidate):
 
     @upon(Ok)
     def give_way(self, src: Pid) -> None:
-        """A higher process is up: stop the timeout and wait for a COORD."""
+        """Handle an OK from a higher process: cancel the election timeout, and wait for a leader to
+        announce itself.
+        """
         self.unanswered |= {src: max(self.unanswered.get(src, 0) - 1, 0)}
         self.cancel_timer(NoAnswer())
         self.await_coordinator()

@@ -238,8 +238,9 @@ ledgers = diary(Account, ledger)
 
 @picture(sees=[ledgers, recorded])
 def the_cut(system: System) -> Timeline:
-    """Each account's bar ends where it recorded its balance: the cut of the newest snapshot.
-    Below are the transfers, from sending to arrival."""
+    """The cut of the newest snapshot. Each account's bar ends at the moment when it recorded its
+    balance. The bars below show each transfer, from sending to arrival.
+    """
     cuts: dict[Pid, dict[Pid, int]] = {}
     for at, (pid, (_, _, snapshots)) in enumerate(system.told(ledgers)):
         for snapshot in sorted(snapshots):
@@ -262,8 +263,9 @@ def the_cut(system: System) -> Timeline:
 def transfers(
     system: System, src: Pid, dst: Pid, snapshot: Pid, cut: dict[Pid, int]
 ) -> Iterator[Bar]:
-    """Yield a bar per transfer. One that crosses the cut forwards is in the channel; none may cross
-    it backwards.
+    """Yield a timeline bar for each transfer from `src` to `dst`. Highlight a transfer that was in
+    flight at the snapshot, and mark as an error one that was received before the cut but sent after
+    it.
     """
     [state] = [a.recordings.get(snapshot) for a in system.all(Account) if a.pid == dst]
     paid = 0

@@ -63,7 +63,10 @@ class Process(exclusion.Competitor):
 
     @upon(Ack)
     def hear(self, src: Pid, time: Time) -> None:
-        """Advance the Lamport clock past the message's timestamp, and enter if rule 5 allows it."""
+        """Advance the Lamport clock past the message's timestamp. Enter the critical section if
+        this process's request is now first in the queue, and it has a later message from every
+        other process (rule 5).
+        """
         self.clock = max(self.clock, time) + 1
         self.heard |= {src: max(time, self.heard.get(src, 0))}
         self.enter_if_first()
@@ -139,6 +142,6 @@ def in_order(system: System) -> Verdict:
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def tie(system: System) -> Verdict:
-    """Two requests with the same timestamp are in both queues, and the lower process enters."""
+    """Two requests have the same timestamp. The process id breaks the tie, so p1 enters first."""
     one, two, *_ = system.up(Process)
     return one.phase == "inside" and one.requests == two.requests == Map({"p1": 1, "p2": 1})

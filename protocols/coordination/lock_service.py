@@ -133,7 +133,9 @@ class Client(Role):
 
     @upon(Over)
     def lose(self) -> None:
-        """Give up the lock. The lease ends by the clock; this timer only reports it."""
+        """Give up the lock and report its loss. Safety does not depend on this timer, because the
+        lease ends when the local clock reaches its expiry.
+        """
         if self.token:
             self.output(Lost(self.token))
         self.token, self.expiry = 0, None
@@ -166,7 +168,9 @@ class Server(Role):
 
     @upon(Silent)
     def give_up(self, session: Session) -> None:
-        """Propose to close a session that has not been renewed for a term. The log decides."""
+        """Propose to close a session that has not been renewed for a full lease term. The session
+        is closed only when the replicated log commits the proposal.
+        """
         if session in self.open:
             self.request("order", Submit(Close(session, self.open[session])))
             self.set_timer(Silent(session), after=self.term)

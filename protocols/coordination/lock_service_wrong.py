@@ -6,8 +6,8 @@ from protocols.coordination.lock_service import Alive, Client, Number, Session, 
 
 @breaks("LK.S1", search="lk_late_answer --until 3")
 class FromTheAnswer(Client):
-    """The client measures its term from the arrival of the reply, but the servers started measuring
-    earlier.
+    """The client measures its lease from the arrival of the reply. The servers started measuring
+    earlier, so the client may still use the lock after the lease has expired.
     """
 
     @upon(Alive)

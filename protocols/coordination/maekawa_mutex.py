@@ -70,7 +70,9 @@ class Process(exclusion.Competitor):
 
     @upon(Request)
     def consider(self, src: Pid, time: Time) -> None:
-        """Queue the request. Grant the vote if it is free, or recall it for an older request."""
+        """Queue a request for this process's vote. Grant the vote if it is free; if a newer request
+        holds it, ask for it back.
+        """
         self.clock = max(self.clock, time)
         self.waiting |= {(time, src)}
         self.vote()
@@ -101,7 +103,9 @@ class Process(exclusion.Competitor):
 
     @upon(Inquire)
     def give_back(self, src: Pid, time: Time) -> None:
-        """Yield the vote, unless in the critical section: then the release will return it."""
+        """Return a vote that its voter has asked for (INQUIRE). A process in the critical section
+        keeps the vote until it leaves.
+        """
         if time == self.wanted and self.may_give_back():
             self.votes -= {src}
             self.send(Yield(time), to=src)
@@ -111,7 +115,9 @@ class Process(exclusion.Competitor):
 
     @upon(Yield)
     def take_back(self, src: Pid, time: Time) -> None:
-        """Requeue the request that yielded, and vote for the oldest one."""
+        """Handle a returned vote (YIELD): queue the sender's request again, and vote for the oldest
+        waiting request.
+        """
         if self.chosen == (time, src):
             self.waiting |= {self.chosen}
             self.chosen = None

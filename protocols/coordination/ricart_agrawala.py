@@ -123,5 +123,7 @@ served = exclusion.served
 
 @showpiece(("p1", Enter()), ("p2", Enter()))
 def polite(system: System) -> Verdict:
-    """Both processes request entry. The earlier request goes first and defers its reply."""
+    """Both processes request the critical section. The one with the earlier request enters, and
+    defers its reply to the other.
+    """
     return any(p.phase == "inside" and p.deferred for p in system.up(Process))

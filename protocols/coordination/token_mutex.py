@@ -108,20 +108,26 @@ class Process(exclusion.Competitor):
 
     @upon(View)
     def follow(self, src: Pid, ring: Ring) -> None:
-        """Join the ring, and report to its first member whether this process has held its token."""
+        """Join the announced ring, and report to its first member whether this process has held the
+        token in that ring.
+        """
         self.join(ring)
         if ring == self.ring:
             self.send(Had(ring, self.hop > 0), to=ring[0])
 
     def join(self, ring: Ring) -> None:
-        """Switch to a newer ring and reset the hop count. A token held here moves to that ring."""
+        """Switch to `ring` if it is newer, that is, smaller, and reset the hop count. If this
+        process holds the token, the token stays valid in the new ring.
+        """
         if len(ring) < len(self.ring):
             self.ring, self.had = ring, Map()
             self.hop = 1 if self.holds else 0
 
     @upon(Had)
     def count(self, src: Pid, ring: Ring, had: bool) -> None:
-        """Regenerate the token if no member has held it: the old one is lost or invalid."""
+        """Collect the members' reports, and create a new token if none of them has held one in this
+        ring. The old token is then lost or no longer accepted.
+        """
         self.join(ring)
         if ring == self.ring:
             self.had |= {src: had}

@@ -7,8 +7,8 @@ from protocols.detectors.eventually_perfect import Check, Heartbeat, Process
 
 @breaks("fresh_start", search="--set n=2 --crashes 1")
 class KeepsPatience(Process):
-    """A restarted process keeps its increased timeout, so detecting its next crash takes ever
-    longer.
+    """A monitor does not reset its increased timeout for a process that has restarted, so each
+    further crash of that process takes longer to detect.
     """
 
     @upon(Heartbeat)

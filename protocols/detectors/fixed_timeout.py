@@ -126,13 +126,17 @@ class Tuned(Process):
 
     @upon(Check)
     def miss(self, of: Pid) -> None:
-        """Count a missed heartbeat. Time spent under suspicion is not recorded as a gap."""
+        """Count a missed heartbeat. Once the process is suspected, forget its last heartbeat, so
+        that the outage does not inflate the measured gaps between heartbeats.
+        """
         super().miss(of)
         if of in self.suspected:
             self.heard = self.heard.without(of)
 
     def patience(self, who: Pid) -> Instant:
-        """Return the mean gap plus four times the mean deviation."""
+        """Return the adaptive timeout: the mean gap between heartbeats plus four times its mean
+        deviation.
+        """
         gaps = self.gaps.get(who)
         if not gaps:
             return self.timeout

@@ -151,7 +151,9 @@ class Beacon(Process):
             self.expect(self.leader)
 
     def expect(self, who: Pid | None) -> None:
-        """Start a timeout only for the leader, because the others send no heartbeats."""
+        """Start a heartbeat timeout for `who` only if it is the leader, because no other process
+        sends heartbeats.
+        """
         if who is not None and who == self.leader != self.pid:
             super().expect(who)
 

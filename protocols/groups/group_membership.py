@@ -114,8 +114,8 @@ class Member(Role):
         self.look()
 
     def wanted(self) -> tuple[Pid, ...]:
-        """Return the members of the next view: current ones in order, then joiners. Requests to
-        leave are deferred if too few members would remain.
+        """Return the members of the next view: the current members that stay, in order, then the
+        processes that join. Requests to leave are deferred if too few members would remain.
         """
         out = self.suspected | self.leaving
         if not self.enough({*self.members} - out):
@@ -125,9 +125,10 @@ class Member(Role):
 
     @upon(Retry)
     def look(self) -> None:
-        """Start a view change if this member leads and a majority of the current view remains. An
-        attempt that waits for a suspected process is restarted even if the membership is unchanged,
-        because the members that have replied are waiting for a new view.
+        """Start a view change if the membership should change, this process is the first
+        unsuspected member, and a majority of the current view remains. Also restart an attempt that
+        is waiting for a suspected process, even if the membership stays the same, because the
+        members that have replied are blocked until a new view is installed.
         """
         up = [pid for pid in self.members if pid not in self.suspected]
         wanted = self.wanted()
@@ -143,8 +144,9 @@ class Member(Role):
 
     @upon(Propose)
     def follow(self, src: Pid, vid: Vid, n: Attempt, last: Plan) -> None:
-        """Phase 1: promise the newest attempt, and report any accepted plan. Install a missed view
-        from the proposal, or send the current view to a leader that has missed it.
+        """Phase 1 of a view change: promise to ignore older attempts, and report any next view
+        already accepted. If this process has missed a view, first install it from the proposal. If
+        the leader has missed the current view, send it that view instead.
         """
         if vid >= self.vid + 2 and self.pid in last[0]:
             self.install(src, vid - 1, last)
@@ -166,7 +168,9 @@ class Member(Role):
 
     @upon(Pack)
     def collect(self, src: Pid, vid: Vid, n: Attempt, accepted: Vote | None, held: Any) -> None:
-        """Once all have replied, propose the latest accepted plan, or else this leader's own."""
+        """Collect the replies to phase 1. Once all have arrived, propose the next view: the one
+        accepted in the latest earlier attempt, or this leader's own if there is none.
+        """
         if (vid, n) != (self.vid + 1, self.promised) or n[1] != self.pid or src in self.packs:
             return
         self.packs |= {src: Pack(vid, n, accepted, held)}
@@ -204,8 +208,9 @@ class Member(Role):
 
     @upon(Install)
     def install(self, src: Pid, vid: Vid, plan: Plan) -> None:
-        """Install the next view, or learn of being excluded. The view's first member relays it if
-        another process led the change, since that leader may have left or crashed midway.
+        """Install the next view, or report that this process is excluded from it. The view's first
+        member relays the view if another process led the change, because that leader may have left
+        or crashed before reaching everyone.
         """
         if vid <= self.vid or (self.pid in self.members and vid != self.vid + 1):
             return
@@ -221,11 +226,15 @@ class Member(Role):
             self.look()
 
     def held(self) -> Any:
-        """Return the data that this member hands to the leader before the view ends."""
+        """Return the data that this member sends to the leader during a view change. Subclasses
+        override this, for example to send the messages that others may lack.
+        """
         return None
 
     def fill(self) -> Any:
-        """Return what all members must apply before the next view, given the data handed over."""
+        """Return the data that all members must apply before they install the next view, computed
+        from their `held` data. Subclasses override this.
+        """
         return None
 
     def finish(self, plan: Plan) -> None:
@@ -320,5 +329,5 @@ views = groups.views
 
 @showpiece(("p2", Accuse("p1")))
 def two_leaders(system: System) -> Verdict:
-    """p1 is up, but p2 leads a change to a view without it."""
+    """p1 is still running, but p2 suspects it and leads a change to a view that excludes p1."""
     return any(member.target and "p1" not in member.target for member in system.up(Member))

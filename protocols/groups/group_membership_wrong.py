@@ -23,7 +23,9 @@ class NoMajority(Member):
     search="--set n=3 --ask 'p1 Accuse who=p3' --ask 'p2 Accuse who=p1' --timers 0",
 )
 class ForgetsAccepted(Member):
-    """A process does not report its accepted plan, so the next leader may propose another view."""
+    """A process does not report the next view that it has already accepted, so a later leader may
+    propose a different one.
+    """
 
     @upon(Propose)
     def follow(self, src: Pid, vid: Vid, n: Attempt, last: Plan) -> None:

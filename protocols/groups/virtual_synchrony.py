@@ -63,7 +63,9 @@ class Process(Member):
             self.waiting += (m,)
 
     def is_open(self) -> bool:
-        """Return whether this process is a member and has not yet flushed its messages."""
+        """Return whether this process may send and deliver messages: it is a member, and has not
+        yet reported its messages for a view change (the flush).
+        """
         return bool(self.members) and self.promised == NONE
 
     @upon(MC)
@@ -121,12 +123,16 @@ class Process(Member):
         return self.kept | self.now()
 
     def fill(self) -> frozenset[MC]:
-        """Return every message that some member may lack; the whole history if a process joins."""
+        """Return the messages to distribute with the next view: all that some member may lack, or
+        the whole history if a process is joining.
+        """
         lacking = frozenset().union(*(pack.held or () for pack in self.packs.values()))
         return lacking | self.have if {*self.target} - {*self.members} else lacking
 
     def finish(self, plan: Plan) -> None:
-        """Deliver the missing messages. A joiner installs them as its state, without delivery."""
+        """End the old view by delivering the messages that this member has missed. A joining
+        process stores them as its initial state instead of delivering them.
+        """
         if self.members:
             self.deliver(plan[1])
         else:

@@ -11,7 +11,9 @@ SUSPECTED = "--ask 'p1 Broadcast m=a' --ask 'p2 Accuse who=p1' --timers 0"
 
 @breaks("same_messages", search=SUSPECTED)
 class NoFlush(Process):
-    """A process keeps delivering messages after it has flushed."""
+    """A process keeps delivering messages after it has reported its messages for a view change (the
+    flush).
+    """
 
     def is_open(self) -> bool:
         return bool(self.members)

@@ -60,7 +60,9 @@ class Machine(Role):
 
     @upon(Retry)
     def ask(self) -> None:
-        """Resend all open requests, whether it was the request or the reply that was lost."""
+        """Resend all unanswered requests to the bank. The machine cannot know whether the request
+        or the reply was lost.
+        """
         if self.open:
             for tx, amount in self.open.items():
                 self.send(Debit(tx, amount), to=self.bank)
@@ -68,8 +70,9 @@ class Machine(Role):
 
     @upon(Ok)
     def pay(self, src: Pid, tx: Number) -> None:
-        """Dispense the cash, log that, and send DONE. A repeated OK gets no DONE: after a crash
-        between the log write and the drawer, the machine cannot know whether it paid.
+        """Dispense the cash that the bank has approved, log the payment, and send DONE. Ignore a
+        repeated OK: if the machine crashed between logging and dispensing, it cannot know whether
+        it paid, so it must not confirm the payment.
         """
         if tx not in self.open:
             return
@@ -137,8 +140,9 @@ label_as(Declined, "tx {tx}")
 
 
 def setup(balance: int = 1000, drawer: Literal["once", "again"] = "once") -> Nodes:
-    """The machine and the bank. `balance` is the initial balance, and `drawer` is what the machine
-    does if it cannot know whether it has paid.
+    """A cash machine and a bank account with the initial `balance`. With drawer=once, the machine
+    logs a payment before it dispenses the cash, so a crash may leave it unpaid. With drawer=again,
+    it dispenses first, so a crash may make it pay twice.
     """
     if balance < 0:
         raise ValueError("balance must not be negative")
@@ -213,7 +217,9 @@ def settled_is_paid(system: System) -> Verdict:
 
 @eventually(sees=[cash], lasting=False, label="Every debit is paid")
 def paid(system: System) -> Verdict:
-    """The bank has debited something, all of it is paid out, and no withdrawal is open."""
+    """At least one withdrawal has been debited, all debited cash has been dispensed, and no
+    withdrawal is pending.
+    """
     [bank] = system.all(Bank)
     return bool(bank.ledger) and not _owed(system) and not any(m.open for m in system.up(Machine))
 

@@ -98,7 +98,9 @@ class Process(Role):
                 self.conclude([v for v in values if v is not None])
 
     def enough(self) -> int:
-        """Return n-f, including this process: the other f may have crashed."""
+        """Return how many messages to wait for in each step: n-f, including this process's own,
+        because f processes may have crashed.
+        """
         return len(self.processes) - self.f
 
     def heard_in(self, step: int) -> list[Value | None]:
@@ -111,8 +113,9 @@ class Process(Role):
         self.send(Proposal(self.r, often[0] if often else None), to=self.processes)
 
     def conclude(self, proposals: list[Value]) -> None:
-        """End the round: decide on f+1 proposals, which no other process can miss entirely; adopt
-        the value on one; toss a coin on none. Stop one round after deciding.
+        """End the round. Decide a value that f+1 processes proposed, since every other process then
+        sees at least one such proposal. With fewer proposals, adopt the value for the next round;
+        with none, toss a coin. A process stops one round after it decides.
         """
         if self.decision is not None:
             self.step = 3
@@ -125,7 +128,9 @@ class Process(Role):
             self.begin(proposals[0])
 
     def toss(self) -> None:
-        """Pick any reported value for the next round, since no proposal constrains the choice."""
+        """Choose the value for the next round when no value was proposed in this one. `coin`
+        selects a random reported value, the other value, or the current value.
+        """
         reported = {v for v in self.heard_in(1) if v is not None}
         if self.coin == "random":
             self.choose(*map(Coin, sorted(reported)))
@@ -201,7 +206,9 @@ def rounds(system: System) -> int | None:
 
 
 def toss_of(process: Process, event: Event | None) -> tuple[Round, Value] | None:
-    """Return the round and value of a coin toss. Its value has already started the next round."""
+    """Return the round and the value of a coin toss, or None for any other event. The toss belongs
+    to the previous round, because the process has already started the next.
+    """
     return (process.r - 1, event.value) if isinstance(event, Coin) else None
 
 

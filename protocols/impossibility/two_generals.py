@@ -55,7 +55,9 @@ class General(Role):
 
     @upon(M)
     def confirm(self, src: Pid, k: int, plan: Plan) -> None:
-        """Acknowledge message k with message k+1, up to K. Ignore messages after the deadline."""
+        """Acknowledge message k by sending message k+1, unless k is the last message. Ignore
+        duplicates, and messages that arrive after the deadline.
+        """
         if k <= self.got or self.decision is not None:
             return
         self.got = k
@@ -69,7 +71,7 @@ class General(Role):
 
     @upon(Deadline)
     def decide(self) -> None:
-        """At the deadline, attack if the threshold was reached, and otherwise stay."""
+        """At the deadline, attack if the required message has arrived, and otherwise stay."""
         self.decision = "attack" if self.dares() else "stay"
         self.output(Decided(self.decision))
 
@@ -105,7 +107,8 @@ label_as(M, "#{k} · {plan}")
 
 def setup(K: int = 3, tA: int | None = None, tB: int | None = None, copies: int = 1) -> Nodes:
     """Generals A and B exchange K messages, sending the last one `copies` times. A attacks if it
-    has received message tA or later, and B if tB or later; None is the natural threshold.
+    has received message number tA or later, and B if it has received tB or later. By default, each
+    general requires the last message addressed to it.
     """
     if min(tA or 0, tB or 0) < 0:
         raise ValueError("tA and tB must not be negative")
@@ -159,7 +162,9 @@ def decided(system: System) -> Verdict:
 
 @picture()
 def courage(system: System) -> Table:
-    """The last message that each general received, the one it needs, and its decision."""
+    """For each general: the last message that it received, the message that it needs in order to
+    attack, and its decision.
+    """
     generals = {general.pid: general for general in system.all(General)}
     cells: dict[tuple[str, Pid], object] = {}
     for pid, general in generals.items():

@@ -80,7 +80,9 @@ class Actor(Role):
 
     @upon(Tick)
     def meet(self) -> None:
-        """Record whether the last partner sent an update, and start the next exchange."""
+        """Start a round: record whether the previous partner sent an update, then send one to the
+        new partner, unless the rules punish that partner for withholding its last one.
+        """
         if self.r:
             last = {self.partner()}
             self.cheats = self.cheats - last if self.r in self.got else self.cheats | last
@@ -90,7 +92,9 @@ class Actor(Role):
                 self.give()
 
     def give(self) -> None:
-        """Send an update if faithful. Otherwise, under audits, send an empty one, which is free."""
+        """Send the partner an update if this actor follows the protocol. A free rider sends
+        nothing, or under the `audit` rules an empty update, which costs nothing.
+        """
         if self.is_faithful():
             self.paid += 1
             self.send(Update(self.r, empty=False), to=self.partner())
@@ -103,7 +107,9 @@ class Actor(Role):
 
     @upon(Update)
     def take(self, src: Pid, r: int, empty: bool) -> None:
-        """Accept this round's update. In an audited round, report an empty one to a third actor."""
+        """Accept the partner's update for this round. If it is empty and the round is audited, send
+        it to a third actor as proof of misbehavior.
+        """
         if src == self.partner() and r == self.r and r not in self.got:
             self.got |= {r: src}
             if not empty:
@@ -114,7 +120,9 @@ class Actor(Role):
 
     @upon(Complaint)
     def judge(self, src: Pid, proof: Signed[Update]) -> None:
-        """Fine the signer if the update in the complaint is empty."""
+        """Check a complaint, and fine the actor that signed the enclosed update if that update is
+        empty.
+        """
         if proof.body.empty:
             self.output(Fined(proof.by, proof.body.r))
 
@@ -152,7 +160,9 @@ def setup(
     p1: Plan = "faithful",
     others: Plan = "faithful",
 ) -> Nodes:
-    """Actors p1 to pn, each pair meeting `cycles` times, and the plans of p1 and the rest."""
+    """Actors p1 to pn; each pair meets `cycles` times. `p1` is the strategy of p1, and `others`
+    that of the remaining actors.
+    """
     if min(b, c, D) < 0:
         raise ValueError("b, c and D must not be negative")
     if n < 4 or n % 2 or cycles < 1 or every < 1:

@@ -7,4 +7,4 @@ class Spiteful(Actor):
     """The actor never sends an update, although it would gain more by sharing."""
 
     def give(self) -> None:
-        """Send nothing, even at the price of receiving nothing."""
+        """Send no update, even if the partners retaliate by sending none."""

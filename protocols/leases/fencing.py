@@ -81,7 +81,7 @@ class Stored(registers.Written):
 
 
 class Loaded(Returned):
-    """The value that the owner read in this epoch."""
+    """The result of a read: the value that the lease holder found in the storage in this epoch."""
 
     epoch: Epoch
 
@@ -129,13 +129,17 @@ class Client(Role):
         self.begin(None)
 
     def begin(self, value: Value | None) -> None:
-        """Start an operation, replacing any pending one.  A killed client does nothing."""
+        """Start a read or a write, replacing any pending one. A client that has been declared dead
+        does nothing.
+        """
         if not self.dead:
             self.todo, self.reading, self.task = value, value is None, None
             self.look()
 
     def write(self) -> None:
-        """Call `act`.  This was its name in version 0.1, and subclasses may still use it."""
+        """Send the pending operation. This is the version 0.1 name of `act`, kept for subclasses
+        that still use it.
+        """
         self.act()
 
     def busy(self) -> bool:
@@ -164,8 +168,8 @@ class Client(Role):
 
     @upon(Act)
     def act(self) -> None:
-        """Send the write or read, an unknown time after the lease was checked.  A retry reuses the
-        nonce, so that the storage can detect duplicates.
+        """Send the pending write or read to the storage. The lease may have expired since it was
+        checked. A retry reuses the nonce, so that the storage can detect duplicates.
         """
         if not self.busy():
             return
@@ -229,7 +233,9 @@ class Grantor(Role):
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """Wait for a full term, since the expiry of the current lease is forgotten."""
+        """After a crash, grant no lease for a full lease term, because an earlier lease may still
+        be valid and its expiry was not stored.
+        """
         self.expiry = self.local_time() + self.term
 
     @upon(LeaseReq)
@@ -263,14 +269,18 @@ class Killer(Grantor):
 
     @upon(LeaseReq)
     def grant(self, src: Pid, nonce: Nonce) -> None:
-        """Reject a killed client; otherwise handle the request as usual."""
+        """Refuse the lease to a client that has been declared dead; otherwise handle the request as
+        usual.
+        """
         if src in self.killed:
             self.send(Dead(), to=src)
         else:
             super().grant(src, nonce)
 
     def lend(self, src: Pid, nonce: Nonce) -> None:
-        """Deny the request until the storage has blocked the previous holder."""
+        """Grant the lease only once the storage has blocked the previous holder. Until then, ask
+        the storage to block it, and deny the request.
+        """
         if self.holder in (None, src) or self.holder in self.killed:
             super().lend(src, nonce)
         elif self.holder is not None:
@@ -306,7 +316,9 @@ class Storage(Role):
 
     @upon(Fetch)
     def show(self, src: Pid, epoch: Epoch, nonce: Nonce) -> None:
-        """Persist the epoch before replying, so that no earlier owner can change the value."""
+        """Answer a read, unless its epoch is stale. Persist the epoch first, so that no earlier
+        lease holder can change the value afterwards.
+        """
         if not self.fences(src, epoch):
             self.note(src, epoch, nonce)
             self.send(Fetched(epoch, nonce, None if self.empty else self.value), to=src)
@@ -327,7 +339,9 @@ class Storage(Role):
 
 
 class Gate(Storage):
-    """A storage server that blocks killed clients and serves all others."""
+    """A storage server that blocks the clients that the grantor has declared dead, and serves all
+    others.
+    """
 
     killed: frozenset[Pid] = stable(frozenset())
 
@@ -386,7 +400,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """A grant of epoch 1 in g's name for each client's first request, and a write in that epoch."""
+    """Return the messages that an attacker may forge: a grant of epoch 1 from the grantor for each
+    client's first request, and a write in that epoch.
+    """
     found: list[tuple[Pid, Pid, Message]] = []
     for client in nodes:
         if isinstance(client, Client):
@@ -481,7 +497,9 @@ def owners_and_writes(system: System) -> Timeline:
 
 
 def leases(system: System, client: Client) -> Iterator[Bar]:
-    """Yield the client's lease periods.  A later epoch ends one, even if the client is unaware."""
+    """Yield a timeline bar for each period in which the client holds the lease. Once a later epoch
+    appears, the rest of the bar shows that the client has not noticed losing it.
+    """
     told = system.told(deeds)
     over = client.expiry is not None and system.local_time(client.pid) >= client.expiry
     for start, end, (epoch, until) in periods(told, client.pid):
@@ -498,7 +516,9 @@ def leases(system: System, client: Client) -> Iterator[Bar]:
 
 
 def accesses(system: System, storage: Storage) -> Iterator[Bar]:
-    """Yield the requests at the storage.  A request served after a later epoch is marked late."""
+    """Yield a timeline mark for each request that reached the storage. A request is marked late if
+    it was served after a request from a later epoch.
+    """
     newest = 0
     for at, _, (epoch, what) in periods(system.told(deeds), storage.pid):
         if what.endswith(KEPT_OUT):

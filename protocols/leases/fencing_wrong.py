@@ -21,7 +21,9 @@ class NoFencing(Storage):
     "--horizon 14",
 )
 class NoGate(Gate):
-    """The client is killed, but the storage still accepts its requests that are in flight."""
+    """The storage does not block a client that has been declared dead, and still accepts its
+    requests that are in flight.
+    """
 
     @upon(Kill)
     def cut_off(self, src: Pid, who: Pid) -> None:

@@ -101,7 +101,9 @@ class Holder(Role):
         self.ask()
 
     def ask(self) -> None:
-        """Record the time, and request the lease, or its renewal if it is still valid."""
+        """Request the lease, or its renewal if it is still valid. Record the local time, because
+        the lease term is measured from the request.
+        """
         self.count += 1
         self.asked = (self.incarnation, self.count)
         self.t0 = self.local_time()
@@ -113,7 +115,9 @@ class Holder(Role):
 
     @upon(LeaseGrant)
     def own(self, src: Pid, nonce: Nonce, epoch: Epoch, term: Instant) -> None:
-        """Acquire the lease.  Its term runs from the request, before the grantor's term starts."""
+        """Accept a granted lease. Its term is measured from when the request was sent, so it ends
+        here before it ends at the grantor.
+        """
         if nonce != self.asked or self.t0 is None:
             return
         expiry = self.expires(self.t0, term)
@@ -150,7 +154,9 @@ class Holder(Role):
 
     @upon(Expire)
     def lose(self) -> None:
-        """Report that the lease has expired.  Safety depends on the clock, not on this timer."""
+        """Report that the lease has expired. Safety does not depend on this timer firing on time,
+        because ownership is always checked against the local clock.
+        """
         self.output(Lost(self.epoch))
         self.epoch, self.expiry = 0, None
         if self.wanted:
@@ -186,7 +192,9 @@ class Grantor(Role):
     expiry: Deadline | None = None
 
     def recover(self) -> None:
-        """Wait for a full term, since the expiry of the current lease is forgotten."""
+        """After a crash, grant no lease for a full lease term, because an earlier lease may still
+        be valid and its expiry was not stored.
+        """
         self.expiry = self.local_time() + self.term
 
     def free(self) -> bool:
@@ -262,8 +270,8 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """A grant in g's name for each holder's first request, and a release of epoch 1 in each
-    holder's name.
+    """Return the messages that an attacker may forge: a grant from the grantor for each holder's
+    first request, and a release of epoch 1 from each holder.
     """
     found: list[tuple[Pid, Pid, Message]] = []
     for holder in nodes:

@@ -88,7 +88,9 @@ class Server(Role):
 
     @upon(Store)
     def store(self, src: Pid, v: Value | None, t: Timestamp) -> None:
-        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
+        """Store the value if its timestamp is newer. Acknowledge the write in either case, since
+        this server then holds that value or a newer one.
+        """
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
@@ -159,8 +161,8 @@ class Reader(Role):
 
     @upon(Stored)
     def ack(self, src: Pid, t: Timestamp) -> None:
-        """Return the value once a majority stores it.  An acknowledgement of an earlier write-back
-        with the same timestamp also counts.
+        """Complete the read once a majority has acknowledged the write-back. An acknowledgement of
+        an earlier write-back with the same timestamp also counts.
         """
         if self.phase != "writing back" or t != self.newest[0]:
             return

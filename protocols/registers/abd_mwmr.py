@@ -155,7 +155,9 @@ class Server(Role):
 
     @upon(Store)
     def store(self, src: Pid, v: Value | None, t: Timestamp) -> None:
-        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
+        """Store the value if its timestamp is newer. Acknowledge the write in either case, since
+        this server then holds that value or a newer one.
+        """
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)
@@ -235,7 +237,7 @@ def answered(system: System) -> Verdict:
 
 @showpiece(("w1", Write("A")), ("w2", Write("B")))
 def same_number(system: System) -> Verdict:
-    """Two concurrent writers choose the same number, and their names break the tie."""
+    """Two concurrent writers choose the same timestamp number, and their names break the tie."""
     storing = [writer.t for writer in system.up(Writer) if writer.phase == "storing"]
     return len(storing) > len(set(storing))
 

@@ -93,7 +93,9 @@ class Server(Role):
 
     @upon(Store)
     def store(self, src: Pid, v: Value, t: Timestamp) -> None:
-        """Store the value if it is newer.  Acknowledge even an old one, which is superseded."""
+        """Store the value if its timestamp is newer. Acknowledge the write in either case, since
+        this server then holds that value or a newer one.
+        """
         if t > self.t:
             self.t, self.v = t, v
         self.send(Stored(t), to=src)

@@ -71,14 +71,18 @@ class Process(Role):
         self.write()
 
     def write(self) -> None:
-        """Write the log, one write at a time, so that an older write cannot take effect last."""
+        """Write the message log to this process's register. Only one write is in progress at a
+        time, so that an older log cannot overwrite a newer one.
+        """
         if not self.writing and self.written < len(self.sent):
             self.writing, self.written = True, len(self.sent)
             self.request("registers", self.pid, Write(Log(self.sent)))
 
     @upon(Written, of="registers")
     def go_on(self, owner: Pid, value: Value) -> None:
-        """Write any messages that were sent during the completed write."""
+        """When a register write completes, write the log again if messages were added in the
+        meantime.
+        """
         self.writing = False
         self.write()
 
@@ -221,7 +225,9 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Any number may crash, if the registers tolerate it.  one_bit needs atomic registers."""
+    """Any number of processes may crash, if the underlying registers tolerate it. With
+    form=one_bit, in-order delivery is guaranteed only if the registers are atomic.
+    """
     senders = [node for node in nodes if isinstance(node, Sender)]
     gives_up = ("in_order",) if any(s.numbers and not s.atomic for s in senders) else ()
     return Model(links=LINKS, crashes=len(nodes), recovery=False, gives_up=gives_up)

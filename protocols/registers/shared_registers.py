@@ -56,7 +56,9 @@ class Register(Memory):
 
     @upon(Store)
     def begin(self, src: Pid, n: int, value: Value) -> None:
-        """Complete the write if the register is atomic; otherwise start it."""
+        """Handle a write. An atomic register applies it in one step; a weaker one only marks it as
+        in progress, so that reads can overlap it.
+        """
         if self.kind == "atomic":
             self.value = value
             self.send(Stored(n, value), to=src)
@@ -74,7 +76,9 @@ class Register(Memory):
 
     @upon(Load)
     def load(self, src: Pid, n: int) -> None:
-        """Return the value.  During a write, offer a choice of all permitted values."""
+        """Answer a read with the current value. If a write is in progress, the result is a
+        nondeterministic choice among the values that this kind of register may return.
+        """
         if self.writing:
             self.choose(*(Show(value, src, n) for value in self.possible()))
         else:
@@ -127,7 +131,9 @@ class Writer(Client):
 
     @upon(Begun)
     def go_on(self, src: Pid, n: int) -> None:
-        """Complete the write even if it was abandoned, or all later reads would overlap it."""
+        """Ask the register to finish a write that it has begun. Do so even if the client has
+        abandoned the write, which would otherwise stay in progress forever.
+        """
         self.send(Finish(n), to=src)
 
     @upon(Stored)

@@ -61,7 +61,9 @@ class Client(Role):
 
     @upon(Present)
     def collect(self, src: Pid, t: Timestamp, v: Value | None, r: Nonce) -> None:
-        """With r votes, select the value with the highest timestamp."""
+        """Collect a server's reply. Once the replies carry r votes (a read quorum), continue with
+        the value that has the highest timestamp.
+        """
         if self.phase != "asking" or r != self.nonce:
             return
         self.answers |= {src: (t, v)}
@@ -77,7 +79,9 @@ class Client(Role):
         return sum(self.votes.get(pid, 0) for pid in servers)
 
     def found(self, newest: Pair) -> None:
-        """Continue the operation with the newest pair in the read quorum."""
+        """Continue the operation with the newest timestamp and value found in the read quorum.
+        Readers and writers override this.
+        """
 
     def __pane__(self) -> Pane:
         return Pane(

@@ -50,19 +50,24 @@ class Server(multi_paxos.Server):
     old: Slot = 0  # the last slot inherited from earlier leaders
 
     def recover(self) -> None:
-        """Reject all leaders for a full term, since any earlier promise is forgotten."""
+        """After a crash, reject all leaders for a full lease term, because this server may have
+        granted a lease that it no longer remembers.
+        """
         self.until = self.local_time() + self.term
 
     @upon(Read)
     def read(self, src: Pid, ballot: Ballot, start: Slot) -> None:
-        """While the lease lasts, reject phase 1 from every server but the master, even itself."""
+        """Handle a Paxos phase 1 request. While a lease granted by this server is valid, reject the
+        request unless it comes from the lease holder (the master). This also applies to the
+        server's own requests.
+        """
         if src != self.master and self.local_time() < self.until:
             self.send(Abort(ballot, self.promised), to=src)
         else:
             super().read(src, ballot, start)
 
     def finish_old_slots(self) -> None:
-        """Complete the inherited slots, then request the lease."""
+        """Complete the slots that earlier leaders left unfinished, then request the lease."""
         super().finish_old_slots()
         self.old, self.leases = self.next_slot() - 1, Map()
         self.renew()
@@ -83,19 +88,25 @@ class Server(multi_paxos.Server):
 
     @upon(Promise)
     def extend(self, src: Pid, ballot: Ballot, asked: Moment) -> None:
-        """Record the promise.  Its term runs from the request, and is shortened for clock drift."""
+        """Record a server's grant of the lease. The grant is measured from when it was requested,
+        and shortened to allow for clock drift.
+        """
         if ballot == self.ballot:
             expiry = asked + self.term * (1 - self.rho) / (1 + self.rho)
             self.leases |= {src: max(expiry, self.leases.get(src, expiry))}
 
     def owns_at(self, now: Instant) -> bool:
-        """Return whether this server leads with unexpired promises from a majority."""
+        """Return whether this server holds the lease: it is the leader, and has unexpired grants
+        from a majority.
+        """
         promised = sum(now < expiry for expiry in self.leases.values())
         return self.phase == "leading" and promised >= majority(self.servers)
 
     @upon(Confirm)
     def confirm(self, number: int) -> None:
-        """Answer at once if this server holds the lease and has learned all inherited slots."""
+        """Confirm a read without contacting other servers, if this server holds the lease and has
+        learned the decisions of all slots used by earlier leaders.
+        """
         if self.owns_at(self.local_time()) and self.done >= self.old:
             self.output(Confirmed(number, self.done))
 

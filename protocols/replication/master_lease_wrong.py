@@ -17,8 +17,8 @@ class NoRebootWait(Server):
 
 @breaks("ML.S1", search="ml_own_read --until 1 --ask 'p2 Appoint who=p2' --horizon 1")
 class FreeToLead(Server):
-    """A server that wants to lead accepts its own READ, although it has granted the lease to
-    another.
+    """A server that wants to lead accepts its own phase 1 request (READ), although it has granted
+    the lease to another server.
     """
 
     @upon(Read)
@@ -42,8 +42,8 @@ class TermFromReceipt(Server):
 
 @breaks("ML.S2", search="ml_read_early --until 2")
 class ReadEarly(Server):
-    """A new master serves reads before it has completed the inherited slots.  It may miss a command
-    that is already committed.
+    """A new master serves reads before it has completed the slots that earlier leaders left
+    unfinished. It may miss a command that is already committed.
     """
 
     @upon(Confirm)

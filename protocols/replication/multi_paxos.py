@@ -67,7 +67,9 @@ class Retry(Timer):                      pass
 
 
 class Server(Role):
-    """An acceptor and learner, and also the proposer while Omega names it."""
+    """A server that is always an acceptor and a learner. It is also the proposer while the leader
+    detector Omega names it as the leader.
+    """
 
     servers: tuple[Pid, ...]
     window: int  # the maximum number of undecided slots; 0 means no limit
@@ -295,7 +297,9 @@ class Server(Role):
 
 
 class Founder(Server):
-    """The owner of the lowest ballot, below which nothing can have been accepted."""
+    """The server that owns the lowest ballot. Nothing can have been accepted before that ballot, so
+    it may skip phase 1.
+    """
 
     def lead(self) -> None:
         """Skip phase 1 in the lowest ballot; run it in every later one."""
@@ -354,7 +358,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """A proposal in p1's first ballot, or a decision, for a command that no client submitted."""
+    """Return the messages that an attacker may forge for a command that no client submitted: a
+    proposal in p1's first ballot, or a decision.
+    """
     others = [node.pid for node in nodes][1:]
     strange: tuple[Message, ...] = (Impose((1, "p1"), 1, "Z"), Decide(1, "Z"))
     return [("p1", pid, message) for pid in others for message in strange]

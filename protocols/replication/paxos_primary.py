@@ -117,7 +117,9 @@ class Replica(Role):
             self.commit_what_all_have()
 
     def commit_what_all_have(self) -> None:
-        """Commit what all backups store.  A majority is not enough, since any may lead next."""
+        """Commit the entries that all backups store. A majority is not enough, because any backup
+        may become the next primary.
+        """
         before = self.done
         self.carry_out(min([len(self.log), *(self.copied.get(pid, 0) for pid in self.backups())]))
         if self.done > before:
@@ -130,8 +132,9 @@ class Replica(Role):
 
     @upon(Again)
     def repeat(self) -> None:
-        """Resend the log, and any proposal for a new group: it may have gone to a crashed leader,
-        or lost its epoch to a competing proposal.
+        """Periodically resend the log as the primary, and propose again to exclude a suspected
+        member. The earlier proposal may have gone to a crashed leader, or a competing one may have
+        won its epoch.
         """
         self.set_timer(Again())
         if self.leads():
@@ -149,7 +152,9 @@ class Replica(Role):
 
     @upon(Suspect)
     def exclude(self, who: Pid) -> None:
-        """Propose a group without the suspect.  Only members may, since they have all commits."""
+        """Propose a new group without the suspected replica. Only a current member may do so,
+        because only members are sure to have every committed command.
+        """
         epoch, members = self.group
         if self.pid in members and who in members and who != self.pid:
             rest = tuple(pid for pid in members if pid != who)
@@ -199,13 +204,17 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """Submit a command.  If the log of groups has a scripted Omega, appoint p1 first."""
+    """Submit a command. If the Paxos log that orders group changes has a scripted leader detector,
+    appoint p1 first.
+    """
     told = [node.pid for node in nodes if any(Appoint in part.handlers for _, part in stack(node))]
     return [*((pid, Appoint("p1")) for pid in told), ("p1", Submit("A"))]
 
 
 def commands(system: System) -> list[tuple[Pid, Slot, Command]]:
-    """Return every commit of a client command, omitting the groups and no-ops of the lower log."""
+    """Return every commit of a client command, omitting the group changes and no-ops that the
+    underlying Paxos log commits.
+    """
     facts = sorted(system.seen(logs.commits), key=repr)
     return [(p, slot, c) for p, (slot, c) in facts if c is not None and not isinstance(c, Group)]
 

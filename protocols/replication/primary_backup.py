@@ -92,7 +92,9 @@ class Replica(Role):
 
     @upon(Update)
     def update(self, src: Pid, epoch: Epoch, slot: Slot, command: Command) -> None:
-        """Store the entry and acknowledge the log up to it.  Ignore other epochs and gaps."""
+        """Store an entry from the primary and acknowledge it. Ignore the entry if it is from
+        another epoch, or if earlier entries are missing.
+        """
         if epoch == self.epoch and slot <= len(self.log) + 1:
             self.log |= {slot: command}
             self.send(Updated(epoch, slot), to=src)
@@ -205,8 +207,9 @@ class Leased(Replica):
 
     @upon(Suspect)
     def bury(self, who: Pid) -> None:
-        """Act only on a suspicion of the primary.  The primary cannot continue alone: a falsely
-        suspected backup could take over without the commands committed meanwhile.
+        """Handle a suspicion, but only if the suspect is the primary. The primary must not continue
+        without a suspected backup: if the suspicion is false, that backup could later take over
+        without the commands committed meanwhile.
         """
         if who == self.primary:
             super().bury(who)

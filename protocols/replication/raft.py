@@ -168,9 +168,9 @@ class Server(Role):
             self.campaign()
 
     def may_campaign(self) -> bool:
-        """Return whether this server is a member, or a membership change is still uncommitted.
-
-        A removed server may have the only log that can win an election (thesis, 4.2.2).
+        """Return whether this server may start an election: it is a member, or a membership change
+        is still uncommitted. A server that is being removed may have the only log that can win
+        (thesis, 4.2.2).
         """
         return self.pid in self.members() or self.is_changing()
 
@@ -295,7 +295,9 @@ class Server(Role):
         self.restart_timer(ElectionTimeout())
 
     def store(self, prev_index: Slot, entries: tuple[Entry, ...]) -> None:
-        """Append entries.  Truncate the log only at a conflict, since the message may be stale."""
+        """Store the leader's entries after `prev_index`. Delete existing entries only from the
+        first conflict on, because a delayed message must not remove newer entries.
+        """
         for index, entry in enumerate(entries, start=prev_index + 1):
             if index > self.log_end() or self.term_at(index) != entry[0]:
                 self.log = Map((i, e) for i, e in self.log.items() if i < index) | {index: entry}
@@ -376,7 +378,9 @@ class Server(Role):
 
     @upon(Transfer)
     def transfer(self, to: Pid) -> None:
-        """Stop appending commands, and send TimeoutNow once the target's log has caught up."""
+        """Start a leadership transfer: stop appending commands, and send TimeoutNow to the target
+        once its log has caught up.
+        """
         if self.state == "leader" and to in self.others():
             self.heir = to
             self.hand_over()
@@ -409,7 +413,9 @@ class Server(Role):
             self.write([Members(servers)])
 
     def may_change(self) -> bool:
-        """Return whether the previous change and an entry of the current term are committed."""
+        """Return whether a membership change may start: the previous change and an entry of the
+        current term must both be committed.
+        """
         return self.term_at(self.commit_index) == self.term and not self.is_changing()
 
     def is_changing(self) -> bool:
@@ -532,7 +538,9 @@ def workload(nodes: Nodes) -> list[Ask]:
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """AppendEntries in p1's name for term 1, with a command that no client submitted."""
+    """Return the messages that an attacker may forge: AppendEntries from p1 in term 1, with a
+    command that no client submitted.
+    """
     others = [node.pid for node in nodes][1:]
     return [("p1", pid, AppendEntries(1, 0, 0, ((1, "Z"),), 1)) for pid in others]
 

@@ -36,28 +36,30 @@ from protocols.replication.raft import Careful, Members
 
 
 class Joint(Members):
-    """The entry C_old,new, in which `servers` is C_new."""
+    """The log entry for the joint configuration C_old,new, under which decisions need majorities of
+    both the old and the new servers. `servers` holds the new ones.
+    """
 
     old: frozenset[Pid]
 
 
 @carries("servers")
 class ChangeMembers(Input):
-    """Make these servers the configuration."""
+    """A request to change the cluster's membership to these servers."""
 
     servers: frozenset[Pid]
 
 
 @answers(ChangeMembers, text="committed", same="servers", anywhere=True)
 class MembersChanged(Output):
-    """C_new is committed, so servers outside it can be shut down."""
+    """The new configuration is committed, so servers outside it can be shut down."""
 
     servers: frozenset[Pid]
 
 
 @answers(ChangeMembers, text="refused: {reason}", same="servers", anywhere=True, refusal=True)
 class ChangeRefused(Output):
-    """The change was not started."""
+    """The requested membership change was refused."""
 
     servers: frozenset[Pid]
     reason: str
@@ -96,12 +98,14 @@ class Server(Careful):
     # ---- the two phases (figure 11)
 
     def change(self, servers: frozenset[Pid]) -> None:
-        """Phase 1: append C_old,new."""
+        """Phase 1 of a membership change: append the joint configuration C_old,new to the log."""
         if self.state == "leader" and servers and self.may_change():
             self.write([Joint(servers, self.members())])
 
     def commit_what_many_have(self) -> None:
-        """Phase 2: once C_old,new is committed, append C_new.  A new leader resumes here too."""
+        """Advance the commit index. Once the joint configuration C_old,new is committed, append the
+        new configuration C_new (phase 2). This also lets a new leader finish an interrupted change.
+        """
         was_changing = self.is_changing()
         super().commit_what_many_have()
         if self.is_joint() and self.may_change():
@@ -114,7 +118,9 @@ class Server(Careful):
 
     @upon(ChangeMembers)
     def request_change(self, servers: frozenset[Pid]) -> None:
-        """Accept one request at a time."""
+        """Accept a request to change the membership. Refuse it if it names no servers, if this
+        server is outside the cluster, or if a different request is pending.
+        """
         if not servers:
             self.output(ChangeRefused(servers, "no servers"))
         elif self.leader is None and not self.may_campaign():
@@ -136,7 +142,9 @@ class Server(Careful):
         self.serve_change()
 
     def serve_change(self) -> None:
-        """Forward the request.  A leader handles it once an entry of its term is committed."""
+        """Forward the pending membership change to the leader. The leader itself starts the change
+        once it has committed an entry of its own term.
+        """
         established = self.term_at(self.commit_index) == self.term
         if not self.requested or self.leader is None:
             return
@@ -148,7 +156,9 @@ class Server(Careful):
             self.start_change(servers)
 
     def start_change(self, servers: frozenset[Pid]) -> None:
-        """A repeated request appends nothing, and is answered when C_new is committed."""
+        """Start the membership change, or refuse it if another is in progress. A repeated request
+        appends nothing, and is answered once the new configuration is committed.
+        """
         if servers == self.configurations()[-1]:
             if self.may_change():
                 self.output(MembersChanged(servers))
@@ -210,7 +220,9 @@ logs_by_slot = raft.logs_by_slot
 
 @always(label="Joint consensus before C_new")
 def joint_before_new(system: System) -> Verdict:
-    """A log holds C_new only after a C_old,new that majorities of C_old and of C_new store."""
+    """A log contains a new configuration C_new only after the joint configuration C_old,new, which
+    majorities of both the old and the new servers must store.
+    """
     servers = system.all(Server)
     for server in servers:
         old, holders = server.founders, frozenset[Pid]()

@@ -75,7 +75,9 @@ class Server(Careful):
 
     @upon(RequestVote)
     def vote(self, src: Pid, term: Term, last_term: Term, last_index: Slot) -> None:
-        """Ignore the request, including its term, while a leader is active (thesis, 4.2.3)."""
+        """Handle a vote request. While a leader is active, ignore the request and do not adopt its
+        term (thesis, 4.2.3).
+        """
         if not self.hears_leader():
             super().vote(src, term, last_term, last_index)
 
@@ -95,7 +97,9 @@ class Server(Careful):
 
     @upon(TimeoutNow)
     def take_over(self, src: Pid, term: Term) -> None:
-        """Request votes that may be granted although a leader is active (thesis, 4.2.3)."""
+        """Start an election as the target of a leadership transfer. Its special vote requests are
+        granted even while the old leader is active (thesis, 4.2.3).
+        """
         if term == self.term and self.state == "follower":
             self.begin_term()
             self.send(RequestVoteNow(self.term, *self.last()), to=self.others())

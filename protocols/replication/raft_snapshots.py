@@ -103,7 +103,9 @@ class Server(raft.Server):
         self, src: Pid, term: Term, prev_index: Slot, prev_term: Term,
         entries: tuple[Entry, ...], commit: Slot,
     ) -> None:  # fmt: skip
-        """Skip entries that the snapshot covers: they are committed, so they match the leader's."""
+        """Handle AppendEntries, skipping the entries that the snapshot covers. They are committed,
+        so they match the leader's.
+        """
         if prev_index < self.snapshot.last_index:
             entries = entries[self.snapshot.last_index - prev_index :]
             prev_index, prev_term = self.snapshot.last_index, self.snapshot.last_term
@@ -123,7 +125,9 @@ class Server(raft.Server):
 
     @upon(Compact)
     def compact(self) -> None:
-        """Each server takes snapshots independently, and only of committed entries."""
+        """Replace the committed entries of the log with a snapshot. Each server does this
+        independently.
+        """
         if self.commit_index > self.snapshot.last_index:
             self.take_snapshot(self.commit_index)
         self.output(Compacted(self.snapshot.last_index))
@@ -146,7 +150,9 @@ class Server(raft.Server):
 
     @upon(InstallSnapshot)
     def install(self, src: Pid, term: Term, snapshot: Snapshot) -> None:
-        """Reject an old term (step 1).  Otherwise save a new snapshot (5) and load it (8)."""
+        """Handle InstallSnapshot (figure 13). Reject it if its term is old. Otherwise, if the
+        snapshot goes beyond the commit index, save it and load it into the state machine.
+        """
         self.see(term)
         if term < self.term:
             self.send(Appended(self.term, False, 0), to=src)
@@ -159,7 +165,9 @@ class Server(raft.Server):
         self.serve()
 
     def retained(self, snapshot: Snapshot) -> Map[Slot, Entry]:
-        """Keep the entries after a matching entry (step 6); otherwise discard the log (7)."""
+        """Return the log entries to keep when installing the snapshot: those after its last entry
+        if the log contains that entry, and otherwise none (figure 13, steps 6 and 7).
+        """
         index = snapshot.last_index
         matches = index in self.log and self.term_at(index) == snapshot.last_term
         return self.entries_after(index) if matches else Map()
@@ -189,7 +197,9 @@ workload = raft.workload
 
 
 def forgeries(nodes: Nodes) -> list[tuple[Pid, Pid, Message]]:
-    """A snapshot in p1's name with a value that no client submitted."""
+    """Return the messages that an attacker may forge: a snapshot from p1 with a value that no
+    client submitted.
+    """
     snapshot = Snapshot(1, 1, "Z", frozenset(node.pid for node in nodes))
     return [("p1", node.pid, InstallSnapshot(1, snapshot)) for node in nodes[1:]]
 

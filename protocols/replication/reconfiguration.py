@@ -28,18 +28,24 @@ from protocols.replication.multi_paxos import Ballot, Gather, Read, Vote
 
 
 class Acceptors(Record):
-    """A reconfiguration command: these servers become the acceptors alpha slots later."""
+    """A reconfiguration command. If it is decided in slot i, these servers are the acceptors from
+    slot i + alpha on, where alpha is the leader's `window`.
+    """
 
     servers: frozenset[Pid]
 
 
 class Server(multi_paxos.Server):
-    """A Multi-Paxos server that reads its configuration from the log; `window` is alpha."""
+    """A Multi-Paxos server that reads its set of acceptors from the log. A change takes effect
+    `window` slots after it is decided (Lamport's alpha).
+    """
 
     founders: frozenset[Pid] = field(kw_only=True)
 
     def acceptors(self, slot: Slot) -> tuple[Pid, ...]:
-        """Return the latest configuration decided at least alpha slots before `slot`."""
+        """Return the acceptors of `slot`: the latest configuration decided at least `window` slots
+        earlier.
+        """
         known = [self.log.get(i) for i in range(1, slot - self.window + 1)]
         named = [command.servers for command in known if isinstance(command, Acceptors)]
         return tuple(sorted(named[-1] if named else self.founders))
@@ -55,13 +61,18 @@ class Server(multi_paxos.Server):
 
     @upon(Gather)
     def gather(self, src: Pid, ballot: Ballot, votes: Map[Slot, Vote]) -> None:
-        """Record the promise, which may complete the quorum for a further slot."""
+        """Record an acceptor's promise, even after phase 1 has succeeded: a later slot may have
+        different acceptors and still need it for a majority.
+        """
         if ballot == self.ballot and self.phase != "following":
             self.gathered |= {src: votes}
             self.serve()
 
     def serve(self) -> None:
-        """Propose in slot order: a command that may already be chosen, or else a queued one."""
+        """As the leader, propose a command for each open slot in order, as long as a majority of
+        the slot's acceptors has promised. A command that may already be chosen takes precedence
+        over a queued one.
+        """
         if self.leader != self.pid:
             super().serve()
             return

@@ -188,7 +188,9 @@ class Replica(Role):
 
     @upon(StartViewChange)
     def vote(self, src: Pid, view: View) -> None:
-        """Join the view change.  Once f other replicas have, send the log to the new primary."""
+        """Join the view change that the sender has started. Once f other replicas have joined it,
+        send this replica's log to the new primary.
+        """
         if view > self.view and self.status != "recovering":
             self.leave_for(view)
         if view == self.view and self.status == "view-change" and src not in self.votes:
@@ -250,8 +252,9 @@ class Replica(Role):
 
     @upon(Recovery)
     def help(self, src: Pid, nonce: int, view: View) -> None:
-        """Answer a recovering replica; only the primary includes its log (4.3).  If the sender is
-        in a later view, join the change to that view, since the sender cannot go back.
+        """Answer a recovering replica; only the primary includes its log (4.3). If the sender had
+        already reached a later view, start the change to that view, because the sender cannot
+        return to an earlier one.
         """
         if view > self.view and self.status != "recovering":
             self.leave_for(view)
@@ -261,7 +264,9 @@ class Replica(Role):
 
     @upon(RecoveryResponse)
     def remember(self, src: Pid, nonce: int, view: View, log: Log | None, commit: Slot) -> None:
-        """With f+1 responses, adopt the log of the primary of the latest view among them (4.3)."""
+        """Finish recovery once f+1 replicas have responded, including the primary of the latest
+        view among them: adopt that primary's log (4.3).
+        """
         if self.status != "recovering" or nonce != self.nonce:
             return
         self.responses |= {src: (view, log, commit)}

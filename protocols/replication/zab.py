@@ -69,7 +69,7 @@ class Retry(Timer):       pass
 
 
 class Server(Role):
-    """A follower, and also the leader if the oracle names it."""
+    """A server that is always a follower, and also the leader while the leader oracle names it."""
 
     servers: tuple[Pid, ...]
     omega: Role = layer()
@@ -104,7 +104,7 @@ class Server(Role):
 
     @upon(Leader)
     def follow(self, who: Pid) -> None:
-        """Start a new iteration when the oracle names another leader."""
+        """Restart from the discovery phase when the leader oracle names a new leader."""
         if who != self.leader:
             self.leader = who
             self.begin_iteration(who)
@@ -116,18 +116,24 @@ class Server(Role):
 
     @upon(Reconnect)
     def reconnect(self, src: Pid, epoch: Epoch) -> None:
-        """Start a new iteration if the leader has moved on to a later epoch."""
+        """Restart the protocol from the discovery phase if the leader has moved on to a later
+        epoch.
+        """
         if src == self.leader and self.phase == "broadcast" and epoch > self.promised:
             self.begin_iteration(src)
 
     def connect(self, leader: Pid) -> None:
-        """f.1.1: send the last promise to the prospective leader."""
+        """Send the prospective leader the last epoch that this server has promised (step f.1.1 of
+        the paper).
+        """
         self.send(CEpoch(self.promised, self.promised_to), to=leader)
 
     @upon(CEpoch)
     def collect_epoch(self, src: Pid, epoch: Epoch, promised_to: Pid | None) -> None:
-        """l.1.1: propose an epoch above the promises of a quorum.  l.3.3: offer it to a late
-        follower, or start again if that follower can no longer promise it."""
+        """As the leader, collect the epochs that the followers have promised, and propose a higher
+        one once a quorum has reported (step l.1.1). Offer the current epoch to a follower that
+        connects later, or restart discovery if that follower can no longer promise it (step l.3.3).
+        """
         if self.leader != self.pid:
             return
         if self.phase == "connecting":
@@ -148,7 +154,9 @@ class Server(Role):
 
     @upon(NewEpoch)
     def promise(self, src: Pid, epoch: Epoch) -> None:
-        """f.1.2: promise a higher epoch, and reply with the history and its epoch."""
+        """Promise the leader's new epoch if it is higher, and reply with this server's transaction
+        history and that history's epoch (step f.1.2).
+        """
         if src == self.leader and epoch > self.promised:
             self.promised, self.promised_to, self.phase = epoch, src, "discovery"
             self.set_timer(Retry(), after=RETRY_AFTER)
@@ -157,7 +165,10 @@ class Server(Role):
 
     @upon(AckEpoch)
     def collect_history(self, src: Pid, epoch: Epoch, current: Epoch, history: History) -> None:
-        """l.1.2: select the most recent history of a quorum.  l.3.3: update a late follower."""
+        """As the leader, collect the followers' transaction histories, and select the most recent
+        once a quorum has replied (step l.1.2). Send the current history to a follower that replies
+        later (step l.3.3).
+        """
         if self.leads(epoch) and self.phase == "discovery":
             self.histories |= {src: (current, history)}
             if len(self.histories) >= majority(self.servers):
@@ -166,22 +177,27 @@ class Server(Role):
             self.send(NewLeader(epoch, self.history), to=src)
 
     def recency(self, reply: tuple[Epoch, History]) -> tuple[Epoch, int]:
-        """Rank a history by its epoch, then by its length, which orders the zxids of one epoch."""
+        """Return the sort key that ranks transaction histories by recency: first the epoch, then
+        the length.
+        """
         current, history = reply
         return current, len(history)
 
     # ---- phase 2: synchronization
 
     def propose_history(self, history: History) -> None:
-        """l.2.1: propose the initial history of the new epoch."""
+        """Propose the selected transaction history as the initial history of the new epoch (step
+        l.2.1).
+        """
         self.current, self.history, self.phase = self.promised, history, "sync"
         self.send(NewLeader(self.promised, history), to=self.histories.keys())
         self.epochs, self.histories = Map(), Map()
 
     @upon(NewLeader)
     def synchronize(self, src: Pid, epoch: Epoch, history: History) -> None:
-        """f.2.1: accept the epoch and its history in one atomic write.  A late duplicate must not
-        remove transactions that were accepted since."""
+        """Accept the new epoch and its initial history in one atomic write (step f.2.1). A late
+        duplicate must not remove transactions that were accepted since.
+        """
         if self.follows(src, epoch):
             if (epoch, len(history)) > (self.current, len(self.history)):
                 self.current, self.history = epoch, history
@@ -191,7 +207,9 @@ class Server(Role):
 
     @upon(AckLeader)
     def establish(self, src: Pid, epoch: Epoch, counter: int) -> None:
-        """l.2.2: commit the initial history once a quorum has it.  l.3.4: admit a late follower."""
+        """As the leader, commit the epoch's initial history once a quorum has acknowledged it (step
+        l.2.2). Send the commit separately to a follower that acknowledges later (step l.3.4).
+        """
         if self.leads(epoch):
             self.acked |= {src: self.acked.get(src, 0)}
             if self.phase == "broadcast":
@@ -202,7 +220,9 @@ class Server(Role):
 
     @upon(CommitLeader)
     def begin_broadcast(self, src: Pid, epoch: Epoch, counter: int) -> None:
-        """f.2.2: deliver the initial history.  f.3.1: only then is the primary ready."""
+        """Deliver the epoch's initial history and enter the broadcast phase (step f.2.2). Only then
+        may the leader propose new transactions as the primary (step f.3.1).
+        """
         if self.follows(src, epoch) and epoch == self.current:
             self.deliver(src, epoch, counter)
             waiting, self.waiting, self.phase = self.waiting, (), "broadcast"
@@ -215,7 +235,10 @@ class Server(Role):
 
     @upon(Submit)
     def submit(self, command: Command) -> None:
-        """l.3.1: the primary proposes the command with the next zxid, unless it is outstanding."""
+        """As the primary, propose the command with the next transaction id (zxid), unless it is
+        already awaiting delivery (step l.3.1). Any other server forwards the command to the leader
+        once it is synchronized.
+        """
         if self.is_primary():
             if all(command != t.command for t in self.history[self.delivered :]):
                 self.history += (Transaction(self.current, self.counter() + 1, command),)
@@ -233,7 +256,9 @@ class Server(Role):
 
     @upon(Propose)
     def accept(self, src: Pid, epoch: Epoch, counter: int, command: Command) -> None:
-        """f.3.2: append proposals in order.  An acknowledgement covers all earlier ones."""
+        """Append the proposed transaction if it is the next in order (step f.3.2). An
+        acknowledgement also covers all earlier transactions.
+        """
         if self.follows(src, epoch) and epoch == self.current:
             if self.is_next(counter):
                 self.history += (Transaction(epoch, counter, command),)
@@ -245,7 +270,7 @@ class Server(Role):
 
     @upon(Ack)
     def count(self, src: Pid, epoch: Epoch, counter: int) -> None:
-        """l.3.2: commit what a quorum has acknowledged."""
+        """As the leader, commit the transactions that a quorum has acknowledged (step l.3.2)."""
         if self.leads(epoch) and counter > self.acked.get(src, 0):
             before = self.commit_point()
             self.acked |= {src: counter}
@@ -258,7 +283,7 @@ class Server(Role):
 
     @upon(Commit)
     def deliver(self, src: Pid, epoch: Epoch, counter: int) -> None:
-        """f.3.3: deliver the history up to the committed zxid, in order."""
+        """Deliver the transactions up to the committed one, in order (step f.3.3)."""
         if self.follows(src, epoch) and epoch == self.current:
             for transaction in self.history[self.delivered :]:
                 if (transaction.epoch, transaction.counter) > (epoch, counter):

@@ -162,7 +162,9 @@ def model(nodes: Nodes) -> Model:
 
 
 def workload(nodes: Nodes) -> list[Ask]:
-    """s1 sends three packets to r1; each other sender one to the last receiver, and one to r1."""
+    """s1 sends three packets to r1. Every other sender sends one packet to the last receiver and
+    one to r1.
+    """
     _, *others = [node.pid for node in nodes if isinstance(node, Sender)]
     burst: list[Ask] = [("s1", Transmit("r1", body)) for body in "abc"]
     rivals = (Transmit(nodes[-1].pid, "x"), Transmit("r1", "y"))

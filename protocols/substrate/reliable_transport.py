@@ -75,7 +75,9 @@ class Endpoint(Role):
         self.pass_on(to, len(self.queue[to]) - 1)
 
     def pass_on(self, to: Pid, start: int) -> None:
-        """Send the messages in the window, except for the first `start`."""
+        """Send the queued messages that fit in the sliding window, skipping the first `start` of
+        them. Keep the retransmission timer running while any message is unacknowledged.
+        """
         queue = self.queue.get(to, ())
         for i in range(start, min(len(queue), self.window)):
             seq = self.numbered(self.first.get(to, 0) + i)
@@ -135,7 +137,9 @@ class Endpoint(Role):
         return n % self.numbers if self.numbers else n
 
     def ahead(self, seq: Seq, n: int) -> int:
-        """Return how far a sequence number is ahead of the n-th message."""
+        """Return how many messages after the n-th one the sequence number `seq` lies, allowing for
+        wraparound.
+        """
         return (seq - n) % self.numbers if self.numbers else seq - n
 
     def connected(self, other: Pid, theirs: Incarnation, mine: Incarnation) -> bool:

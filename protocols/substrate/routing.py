@@ -41,7 +41,7 @@ Lane = tuple[Edge, type[Message]]
 
 # fmt: off
 class Packet(Message):  sender: Pid; to: Pid; body: Any
-class Crossed(Packet):  """A packet on the second lane, after passing the dateline."""
+class Crossed(Packet):  """A packet on the second virtual channel, entered at the dateline link."""
 # fmt: on
 
 
@@ -81,7 +81,9 @@ class Router(Role):
         return self.all[here ^ wrong[-1 if self.rule == "any_order" and odd else 0]]
 
     def on_lane(self, packet: Packet, near: Pid) -> Packet:
-        """Return the packet on the lane that it uses toward this neighbor."""
+        """Return the packet to send to the neighbor `near`. Under the dateline rule, a packet moves
+        to the second virtual channel (lane) on the link into the first node.
+        """
         if self.rule == "dateline" and near == self.all[0]:
             return Crossed(*packet)
         return packet

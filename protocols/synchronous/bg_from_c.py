@@ -113,7 +113,9 @@ def generals(c: Mapping[Pid, Role], p: tuple[Pid, ...]) -> list[General]:
 
 
 def model(nodes: Nodes) -> Model:
-    """The inner protocol adds its own assumptions, and may run without the commander."""
+    """The assumptions of the underlying consensus protocol also apply. It may run among the
+    lieutenants only, without the commander.
+    """
     idle = any(node.process is None for node in nodes if isinstance(node, General))
     bearable = (len(nodes) - 2) // 3 if idle else len(nodes)
     return Model(timing="rounds", crashes=len(nodes), byzantine=bearable, recovery=False)

@@ -22,7 +22,9 @@ class General(Role):
 
     @upon(Learned)
     def obey(self, values: Map[Pid, Value]) -> None:
-        """Decide the commander's entry of the vector, and ignore the other entries."""
+        """Decide the commander's entry in the vector that interactive consistency has agreed on,
+        and ignore the other entries.
+        """
         self.output(Decided(values[self.commander]))
 
     def __pane__(self) -> Pane:
@@ -46,7 +48,7 @@ def setup(n: int = 4, m: int = 1, ic: Layers = Layers("synchronous/ic_from_bg"))
 
 
 def model(nodes: Nodes) -> Model:
-    """The inner protocol adds its own assumptions."""
+    """The assumptions of the underlying interactive consistency protocol also apply."""
     return Model(timing="rounds", crashes=len(nodes), byzantine=len(nodes), recovery=False)
 
 

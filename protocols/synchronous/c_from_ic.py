@@ -52,7 +52,9 @@ def processes(ic: Mapping[Pid, Role]) -> list[Process]:
 
 
 def model(nodes: Nodes) -> Model:
-    """The rule needs a loyal majority. The inner protocol adds its own assumptions."""
+    """Deciding by majority requires that most processes are loyal. The assumptions of the
+    underlying interactive consistency protocol also apply.
+    """
     minority = (len(nodes) - 1) // 2
     return Model(timing="rounds", crashes=minority, byzantine=minority, recovery=False)
 

@@ -54,18 +54,22 @@ class Process(Role):
     decision: Value | None = None
 
     def start(self) -> None:
-        """Count every process as a sender in round 0."""
+        """Initialize the previous round's senders to all processes, so that a first round without
+        crashes shows no change.
+        """
         self.heard = frozenset(self.processes)
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Initialize W to the process's own proposal, before the first round."""
+        """Initialize W, the set of known values, to this process's proposal before round 1."""
         if not self.r and not self.W:
             self.W = frozenset({value})
 
     @upon(Tick)
     def tick(self) -> None:
-        """End the round: decide if the rule allows it, and in any case send W to the others."""
+        """End the round: decide if the stopping rule allows it, then send the known values W to the
+        other processes, even after deciding.
+        """
         if self.r > self.f + 1:
             return
         if self.r and self.decision is None:
@@ -79,8 +83,9 @@ class Process(Role):
         self.send(Vals(self.r, self.W), to=[p for p in self.processes if p != self.pid])
 
     def decide(self) -> None:
-        """Decide at the end of the first round with the same senders as the previous one; with rule
-        "uniform", one round later; and at the end of round F+1 at the latest.
+        """Decide the smallest known value if the stopping rule allows it. Rule "nonuniform" decides
+        after the first round whose senders are the same as in the previous round, and rule
+        "uniform" one round later. Both decide after round F+1 at the latest.
         """
         knows, self.quiet = self.quiet, self.knows_all()
         if self.rule == "nonuniform":
@@ -152,9 +157,9 @@ def early(system: System) -> Verdict:
 
 @showpiece(crashes=1)
 def gap(system: System) -> Verdict:
-    """The uniform gap: one process has missed no message and knows all values; another does not.
-    With rule "nonuniform" the first has decided, and if it crashes now, the others may decide
-    differently.
+    """One process has missed no message and knows all values, while another does not. With rule
+    "nonuniform" the first has already decided. If it crashes now, the others may decide
+    differently, which violates uniform agreement.
     """
     up = system.up(Process)
     return any(p.quiet and not q.quiet and p.W != q.W for p in up for q in up)

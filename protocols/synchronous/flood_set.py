@@ -40,13 +40,17 @@ class Process(Role):
 
     @upon(Propose)
     def propose(self, value: Value) -> None:
-        """Set W to the process's own proposal, which may change until the first round."""
+        """Set W, the set of known values, to this process's proposal. A new proposal replaces it
+        until the first round starts.
+        """
         if not self.r:
             self.W = frozenset({value})
 
     @upon(Tick)
     def tick(self) -> None:
-        """Send W to all other processes in each round; after the last round, decide the minimum."""
+        """Send the known values W to all other processes in each round. After the last round,
+        decide the smallest of them.
+        """
         if self.r > self.rounds():
             return
         self.r += 1
@@ -128,8 +132,8 @@ decided = consensus.termination(Process)
 
 @showpiece(crashes=None)
 def secret(system: System) -> Verdict:
-    """A chain of crashes: at the start of the last round, one process still knows a value that
-    another does not. No crash is left to hide it for one more round.
+    """Successive crashes have hidden a value: at the start of the last round, one process knows it
+    and another does not. No further crash is allowed, so it spreads in this round.
     """
     up = system.up(Process)
     last = all(p.r == p.f + 1 for p in up) and len(up) < len(system.all(Process))

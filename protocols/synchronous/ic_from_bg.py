@@ -36,12 +36,14 @@ class General(agreement.Proposer):
         return self.proposal
 
     def start(self) -> None:
-        """Start all instances at once."""
+        """Start the Byzantine generals instances, one with each general as the commander."""
         self.led_by = self.part
 
     @upon(Propose)
     def propose(self, value: str) -> None:
-        """Order the proposal in this general's own instance, unless round 1 has already begun."""
+        """Issue the proposal as this general's order in the instance that it commands, unless round
+        1 has already begun.
+        """
         if self.pid not in self.heard:
             self.proposal = order(value)
             self.request("led_by", self.pid, Command(self.proposal))
@@ -81,7 +83,7 @@ def generals(bg: Mapping[Pid, Role]) -> list[General]:
 
 
 def model(nodes: Nodes) -> Model:
-    """The inner protocol adds its own assumptions."""
+    """The assumptions of the underlying Byzantine generals protocol also apply."""
     return Model(timing="rounds", crashes=len(nodes), byzantine=len(nodes), recovery=False)
 
 

@@ -75,14 +75,17 @@ class Lieutenant(byzantine.Lieutenant):
 
     @upon(Order)
     def hear(self, src: Pid, path: Path, value: Value) -> None:
-        """Record the first order for a path, if it arrives in its round from the path's last
-        general.
+        """Record an order under its path, the sequence of generals that relayed it. Accept only the
+        first order per path, and only if it arrives in the right round from the last general on the
+        path.
         """
         if path in self.paths() and src == path[-1] and value in get_args(Value):
             self.heard = Map({path: value}) | self.heard
 
     def paths(self) -> list[Path]:
-        """Return the valid paths of this round. They grow by one general per round."""
+        """Return the relay paths along which orders may arrive in this round. In round r, a path
+        consists of the commander and r-1 other lieutenants.
+        """
         commander, *others = self.generals
         ways = permutations([g for g in others if g != self.pid], self.r - 1) if self.r else ()
         return [(commander, *way) for way in ways]
@@ -110,8 +113,9 @@ class Lieutenant(byzantine.Lieutenant):
             self.send(Order((*path, self.pid), self.heard[path]), to=others)
 
     def resolve(self, path: Path) -> Value:
-        """Return the value attributed to the last general of `path`: the majority of the value
-        received from it and, recursively, those that the others report.
+        """Compute the order that the last general on `path` is taken to have sent. It is the
+        majority of the order received directly from that general and, recursively, the orders that
+        the other lieutenants report having received from it.
         """
         if len(path) == self.m + 1:
             return self.heard[path]

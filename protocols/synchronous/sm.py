@@ -87,7 +87,9 @@ class Lieutenant(byzantine.Lieutenant):
 
     @upon(Order)
     def hear(self, src: Pid, order: Signed) -> None:
-        """Add a new value to V if its chain has one signature per round so far (step 2 of SM)."""
+        """Add a new order to V, the set of orders received, if it carries one signature for each
+        round so far (step 2 of SM).
+        """
         value, chain = opened(order)
         if self.proper(value, chain) and value not in self.V:
             self.V |= {value}
@@ -97,7 +99,9 @@ class Lieutenant(byzantine.Lieutenant):
         return value in get_args(Value) and chain[0] == self.generals[0] and self.enough(chain)
 
     def enough(self, chain: list[Pid]) -> bool:
-        """Return whether the chain has one signature per round, from distinct other generals."""
+        """Return whether an order received in round r has r signatures, all from different generals
+        other than this one.
+        """
         signers = set(chain) & set(self.generals) - {self.pid}
         return len(chain) == len(signers) == self.r
 
@@ -125,7 +129,9 @@ class Lieutenant(byzantine.Lieutenant):
         return self.sign(order)
 
     def choice(self) -> Value:
-        """Return the only value in V, or RETREAT if there is none or more than one."""
+        """Return the order to obey: the only one received, or RETREAT if there was none or more
+        than one.
+        """
         return next(iter(self.V)) if len(self.V) == 1 else RETREAT
 
     def __pane__(self) -> Pane:
@@ -145,7 +151,9 @@ class TaggingCommander(Commander):
 
 
 class TaggingLieutenant(Lieutenant):
-    """A lieutenant that accepts only MACs, because a bare name under an order proves nothing."""
+    """A lieutenant that accepts only orders authenticated with MACs, because any node could put a
+    general's name on an order.
+    """
 
     @upon(Order)
     def hear(self, src: Pid, order: Signed) -> None:
@@ -170,8 +178,8 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """Synchronous rounds, reliable links, signatures, and m traitors. With authenticators, IC1 is
-    not guaranteed.
+    """Synchronous rounds, reliable links, signatures, and m traitors. With MAC authenticators
+    instead of signatures, the loyal lieutenants may disagree (IC1 is not guaranteed).
     """
     [m] = {node.m for node in nodes if isinstance(node, Lieutenant)}
     if any(isinstance(node, TaggingCommander) for node in nodes):

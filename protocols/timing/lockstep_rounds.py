@@ -58,7 +58,10 @@ class Process(Role):
         self.set_timer(End(), after=self.ends - began)
 
     def end_after(self, began: Instant) -> Instant:
-        """Return the round's end: late enough for the slowest sender to reach the fastest clock."""
+        """Return the local time at which to end a round that started at `began`. It is late enough
+        for a heartbeat from the process with the slowest clock to arrive, even if this clock is the
+        fastest.
+        """
         return (1 + self.rho) * (began / (1 - self.rho) + self.D + MOMENT)
 
     @upon(Hello)

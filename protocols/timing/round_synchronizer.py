@@ -64,31 +64,41 @@ class Synchronizer(Role):
 
     @upon(Begin)
     def begin(self) -> None:
-        """Start the next round with an empty parcel for every process."""
+        """Start the next round with an empty parcel for every process. A parcel bundles all of one
+        round's messages to one recipient.
+        """
         self.r += 1
         self.out = Map((p, ()) for p in self.processes)
 
     @upon(Transmit)
     def collect(self, to: Pid, body: Any) -> None:
-        """Add the protocol's message to the parcel for its recipient."""
+        """Add a message of the round-based protocol to this round's bundle (parcel) for its
+        recipient.
+        """
         self.out |= {to: (*self.out[to], body)}
 
     @upon(Finish)
     def send_all(self) -> None:
-        """Send a parcel to every process, even an empty one, since a receiver waits for it."""
+        """Send every process its bundle of this round's messages. Send empty bundles too, because
+        the receivers wait for one from each process.
+        """
         self.told |= {self.r: self.out}
         for p, said in self.out.items():
             self.send(Parcel(self.r, said), to=p)
 
     @upon(Parcel)
     def hear(self, src: Pid, r: int, said: Said) -> None:
-        """Buffer a parcel of this round or a later one.  Discard a late one."""
+        """Buffer a bundle of messages for this round or a later one. Discard a bundle for a round
+        that has ended.
+        """
         if r >= self.r:
             self.heard |= {(r, src): said}
             self.look()
 
     def look(self) -> None:
-        """End the round if the rule allows it.  A replayed round delivers the logged parcels."""
+        """End the round and deliver its messages once enough processes have been heard from, as set
+        by `wait`. When a round is replayed after a crash, deliver the logged messages instead.
+        """
         now = Map((p, said) for (r, p), said in self.heard.items() if r == self.r)
         if self.pid in now and (self.r in self.used or self.enough({*now})):
             self.used |= {self.r: self.used.get(self.r, now)}
@@ -121,12 +131,16 @@ class Synchronizer(Role):
 
     @upon(CatchUp)
     def ask_again(self) -> None:
-        """Ask the others to resend the parcels that were lost while this process was down."""
+        """Ask the other processes to resend the messages that were lost while this process was
+        down.
+        """
         self.send(Again(1 + max(self.used, default=0)), to={*self.processes} - {self.pid})
 
     @upon(Again)
     def repeat(self, src: Pid, r: int) -> None:
-        """Resend the parcels from round `r` on to a recovered process."""
+        """Resend this process's messages of round `r` and later rounds to a process that has
+        recovered.
+        """
         for old, out in self.told.items():
             if old >= r:
                 self.send(Parcel(old, out[src]), to=src)
@@ -161,8 +175,8 @@ class Process(Role):
 
     @upon(Over)
     def tick(self) -> None:
-        """Send the protocol a tick, and collect its messages for the next round.  It needs f+1
-        rounds, and a final tick that ends the last one.
+        """Advance the round-based protocol by one round, and send the messages that it produces.
+        The protocol gets f+2 ticks: one to start each of its f+1 rounds, and one to end the last.
         """
         self.ticks += 1
         if self.ticks <= self.f + 1:
@@ -173,7 +187,7 @@ class Process(Role):
             self.request("app", Tick())
 
     def recover(self) -> None:
-        """Replay the logged rounds, then request the parcels that were missed."""
+        """After a crash, replay the logged rounds, then request the messages that were missed."""
         if self.proposal is not None:
             self.run(self.proposal)
         self.request("rounds", CatchUp())
@@ -196,8 +210,8 @@ def setup(
 
 
 def model(nodes: Nodes) -> Model:
-    """The upper protocol sees synchronous rounds.  Unless wait=all, running processes can be missed
-    in a round, so agreement may be violated.
+    """The protocol on top sees synchronous rounds. Unless wait=all, a round may end without the
+    message of a running process, so agreement may be violated.
     """
     [(f, wait)] = {
         (s.f, s.wait) for node in nodes for _, s in stack(node) if isinstance(s, Synchronizer)

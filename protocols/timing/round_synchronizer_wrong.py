@@ -6,7 +6,9 @@ from protocols.timing.round_synchronizer import Parcel, Said, Synchronizer
 
 @breaks("agreement", search="--set n=2")
 class MixesRounds(Synchronizer):
-    """A process assigns every parcel to its current round, although the sender may be ahead."""
+    """A process assigns all arriving messages to its current round, although their sender may be in
+    a later round.
+    """
 
     @upon(Parcel)
     def hear(self, src: Pid, r: int, said: Said) -> None:
