@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, TypeVar
 from playground.catalog.settings import settings
 from playground.cli.out import error, is_terminal, say
 from playground.text.errors import BadInput
+from playground.text.shell import quote
 from playground.text.writing import protect
 
 if TYPE_CHECKING:
@@ -122,12 +123,12 @@ def print_exception(failing: FailingRun, save: Path | None) -> int:
         print_run(failing.trace, failing.sentences)
         if save is not None:
             save_failing_run(failing, save)
-            say(f"Saved as {save}, without the last step; playground {save} opens it.")
+            say(f"Saved as {save}, without the last step; playground {quote(str(save))} opens it.")
     return status
 
 
 def print_saved(save: Path | None) -> None:
     if save is not None:
-        confirms = f"playground play {save}" if save.suffix.lower() != ".py" else f"pytest {save}"
+        command = "pytest" if save.suffix.lower() == ".py" else "playground play"
         say()
-        say(f"Saved as {save}; {confirms} replays it.")
+        say(f"Saved as {save}; {command} {quote(str(save))} replays it.")
