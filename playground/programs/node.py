@@ -114,7 +114,9 @@ class Node(Role):
         asked_others = self._run(line_of(SETUP_CLIENT, self.pid, request))
         while self.awaited == kind and not (asked_others or self.failure):
             if self.deadline is None or self.clock > WAKE_LIMIT:
-                hint = "; is stdout flushed after each message?" if self.real_time else ""
+                # Unflushed output is only detected in a program that has no deadline.
+                undetected = self.real_time or self.deadline is not None
+                hint = "; is stdout flushed after each message?" if undetected else ""
                 self._fail(f"did not answer {kind} with {kind}_ok{hint}{self._last_words()}")
             else:
                 asked_others = self._run(Wait.OUTPUT)

@@ -35,9 +35,16 @@ def language_of(path: Path) -> Language:
         return "Go"
     if path.suffix.lower() in _SUFFIXES:
         return _SUFFIXES[path.suffix.lower()]
-    with path.open("rb") as file:
-        shebang = re.match(rb"#!.*\b(python|node|ruby)", file.readline(200))
+    shebang = re.match(rb"#!.*\b(python|node|ruby)", _first_line(path))
     return _INTERPRETERS[shebang[1]] if shebang else "native"
+
+
+def _first_line(path: Path) -> bytes:
+    try:
+        with path.open("rb") as file:
+            return file.readline(200)
+    except FileNotFoundError:  # deleted since it was opened, which the runtime reports
+        return b""
 
 
 def command_for(path: Path, language: Language, shimmed: bool) -> list[str]:
@@ -45,7 +52,10 @@ def command_for(path: Path, language: Language, shimmed: bool) -> list[str]:
     match language:
         case "Python":
             python = os.environ.get("PLAYGROUND_PYTHON") or sys.executable
-            return [python, *[str(SHIMS / "python_shim.py")] * shimmed, str(path)]
+            # Maelstrom runs the #! line, so a program with -u there need not flush.
+            unbuffered = re.match(rb"#!.*(\s-[A-Za-z]*u\b|PYTHONUNBUFFERED=)", _first_line(path))
+            flags = ["-u"] if unbuffered else []
+            return [python, *flags, *[str(SHIMS / "python_shim.py")] * shimmed, str(path)]
         case "JavaScript":
             node = toolchain("node", "Node.js", path)
             return [node, *["--require", str(SHIMS / "node_shim.cjs")] * shimmed, str(path)]

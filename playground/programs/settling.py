@@ -53,6 +53,9 @@ class _Settling:
     def settle(self) -> None:
         run = self._run
         self._drain()
+        if self._workload.fragile:
+            self._wake_all()
+            self._drain()
         # A node that has received little is the most likely to lack something.
         nodes = sorted(run.nodes, key=lambda node: node.past.length if node.past else 0)
         clients = {client.node: client.pid for client in run.world.up(Client)}
@@ -104,12 +107,16 @@ class _Settling:
                 return
             if not run.world.timers or len(run.in_flight) > self._max_in_flight:
                 break
-            for node in run.nodes:
-                if (node.pid, Wake()) in run.world.timers:
-                    run.apply(Fire(node.pid, Wake()))
+            self._wake_all()
         for client in run.world.up(Client)[:1]:
             run.apply(Ask(client.pid, GiveUp(storm=True)))
         raise _Stop
+
+    def _wake_all(self) -> None:
+        run = self._run
+        for node in run.nodes:
+            if (node.pid, Wake()) in run.world.timers:
+                run.apply(Fire(node.pid, Wake()))
 
     def _deliver_all(self) -> bool:
         """Return whether the traffic ended."""

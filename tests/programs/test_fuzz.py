@@ -109,3 +109,9 @@ def test_fuzzing_does_not_overwrite_a_file_of_the_user(cli: Cli) -> None:
     Path("node_failure.toml").write_text("mine")
     assert cli("fuzz", "node.py", "-wecho").status == 2
     assert Path("node_failure.toml").read_text() == "mine"
+
+
+def test_the_suggested_replay_command_quotes_a_name_with_a_space(cli: Cli) -> None:
+    echo_program("body['echo'] = 'wrong'", "my node.py")
+    ran = cli("fuzz", "my node.py", "-wecho", "--nodes=1")
+    assert "playground play 'my node_failure.toml' replays it" in " ".join(ran.out.split())

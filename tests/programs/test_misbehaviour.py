@@ -131,3 +131,11 @@ def test_no_process_outlives_a_killed_playground() -> None:
 
     while any(map(is_running, children)):  # the test's time limit ends it
         psutil.wait_procs(children, timeout=0.05)
+
+
+def test_a_silent_program_with_a_timer_is_asked_whether_it_flushes() -> None:
+    program = echo_program()
+    timer = "import threading as t; t.Timer(20, int).start(); t.Timer(3600, int).start()\n"
+    program.write_text(timer + program.read_text().replace(", flush=True", ""))
+    with pytest.raises(BadInput, match="did not answer init with init_ok; is stdout flushed"):
+        opened(program, nodes=1)

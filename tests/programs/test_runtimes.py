@@ -185,3 +185,11 @@ def test_any_other_executable_runs_in_real_time_and_only_forward() -> None:
     for line in (f"goto b1.{end}", "ask c0 echo echo=3", "finish"):
         session.say(line)
     assert session.state.requests[-2].reply.result == 3
+
+
+@pytest.mark.parametrize("shebang", ["/usr/bin/python3 -u", "/usr/bin/env -S python3 -Bu"])
+def test_python_with_u_in_its_shebang_need_not_flush(shebang: str) -> None:
+    program = echo_program()
+    program.write_text(f"#!{shebang}\n" + program.read_text().replace(", flush=True", ""))
+    session = opened(program, "echo", "ask c0 echo echo=hi", "finish", nodes=1)
+    assert violations(session) == {}

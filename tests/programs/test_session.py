@@ -164,3 +164,36 @@ def test_a_bad_command_line_is_explained(cli: Cli, arguments: str, why: str) -> 
     Path("notes.txt").write_text("hello")
     ran = cli("node", *arguments.split())
     assert ran.status == 2 and why in ran.err
+
+
+RETRANSMITTING_COUNTER = """\
+import json, sys, threading
+total, acknowledged = 0, False
+
+def send(dest, **body):
+    print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+
+def replicate(delta):
+    if not acknowledged:
+        send("n1", type="inc", delta=delta, msg_id=1)
+        threading.Timer(2, replicate, [delta]).start()
+
+for line in sys.stdin:
+    request = json.loads(line)
+    me, body = request["dest"], request["body"]
+    if body["type"] == "inc_ok":
+        acknowledged = True
+        continue
+    total += body.get("delta", 0)
+    send(request["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], value=total)
+    if body["type"] == "add":
+        replicate(body["delta"])
+"""
+
+
+def test_finish_waits_for_a_retransmission_that_spoils_a_counter(tmp_path: Path) -> None:
+    program = tmp_path / "counter.py"
+    program.write_text(RETRANSMITTING_COUNTER)
+    lines = "ask c0 add delta=1", "deliver add c0>n0", "deliver inc n0>n1", "drop inc_ok n1>n0"
+    session = opened(program, "g-counter", *lines, "finish", nodes=2)
+    assert "is 2, but the acknowledged adds sum to 1" in violations(session)["converged"]

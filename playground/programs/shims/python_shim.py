@@ -105,6 +105,7 @@ class Stdin(io.RawIOBase):
 
 raw_stdout = Stdout(1, "w", closefd=False)
 stdout = io.TextIOWrapper(io.BufferedWriter(raw_stdout), "utf-8")
+stdout.reconfigure(line_buffering=sys.stdout.write_through)  # python -u
 
 
 def has_unflushed_output():

@@ -33,6 +33,7 @@ class Workload:
     probe     the request that every node must answer once the faults have stopped
     current   whether the answer to a probe shows all that it should
     answers   errors that are regular answers, such as a failed cas
+    fragile   a retransmission can spoil a state that is current, so timers fire before the probes
     """
 
     name: str
@@ -43,6 +44,7 @@ class Workload:
     properties: tuple[Property, ...]
     current: Callable[[Operation, History], Verdict] = always_current
     answers: tuple[str, ...] = ()
+    fragile: bool = False
     topology: bool = False
     pictures: tuple[Picture, ...] = ()
 

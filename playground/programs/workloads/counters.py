@@ -60,6 +60,7 @@ def _counter(name: str, deltas: Sequence[int]) -> Workload:
         probe=Read(),
         properties=(converged,),
         current=is_sum,
+        fragile=True,
     )
 
 
