@@ -46,7 +46,7 @@ def test_without_authentication_one_forgery_violates_a_property(
     assert broken and all(left.startswith("forged ") for left in outside) and outside
 
 
-@pytest.mark.parametrize("auth", ["mac", "sig"])
+@pytest.mark.parametrize("auth", [pytest.param("mac", marks=pytest.mark.slow), "sig"])
 @pytest.mark.parametrize("protocol", list(MATRIX))
 def test_with_authentication_a_forgery_is_harmless(
     cli: Cli, tmp_path: Path, protocol: str, auth: str

@@ -144,6 +144,7 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
     assert screen.exitstatus == 130
 
 
+@pytest.mark.slow
 def test_a_local_cluster_needs_no_scheduler(cli):
     pytest.importorskip("distributed")
     search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "any", "--json"]

@@ -9,7 +9,7 @@ from playground.catalog.catalog import load, names
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")
 FEW = 2_000
-"""The maximum number of states of a search that every test run repeats."""
+"""The maximum number of states of a search that other tests reuse."""
 
 
 def rows() -> list[bugs.Row]:
@@ -36,9 +36,11 @@ def rows() -> list[bugs.Row]:
 
 
 QUICK = [row for row in rows() if row.states <= FEW]
+QUICKEST = [row for row in QUICK if row.states <= 300]
+"""The searches that every test run repeats. The slow test below repeats all."""
 
 
-@pytest.mark.parametrize("row", QUICK, ids=lambda r: f"{r.protocol} {r.bug} {r.property}")
+@pytest.mark.parametrize("row", QUICKEST, ids=lambda r: f"{r.protocol} {r.bug} {r.property}")
 def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
     if not row.shortest:  # how short it gets depends on the time that there is

@@ -29,7 +29,7 @@ def told(result: Result) -> tuple[object, ...]:
     return result.outcome, result.states, result.transitions, result.depth, result.never_reached
 
 
-@pytest.mark.parametrize("exact", [True, False])
+@pytest.mark.parametrize("exact", [pytest.param(True, marks=pytest.mark.slow), False])
 @pytest.mark.parametrize("name", INSTANCES)
 def test_state_counts_match_the_exact_search(name: str, exact: bool) -> None:
     """This includes step properties, goals and observations."""

@@ -124,7 +124,7 @@ SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 
 
 @pytest.mark.usefixtures("at_once")
-@pytest.mark.parametrize("name", [slow_unless(row.states < 45, n) for n, row in SMALL.items()])
+@pytest.mark.parametrize("name", [slow_unless(row.states < 25, n) for n, row in SMALL.items()])
 def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
