@@ -6,7 +6,7 @@ round or a delay bound forbids that, it is delivered or lost just before time pa
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from random import Random
 from typing import NamedTuple
 
@@ -31,7 +31,7 @@ from playground.protocol.membership import NewView
 from playground.search.errors import Raised
 from playground.search.sampling.inputs import Request
 from playground.search.sampling.limits import Limits
-from playground.search.sampling.run import Change, Run, node_of
+from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.traitors import improvised
 
 PROBES = 4
@@ -79,7 +79,6 @@ class Adversary:
     fresh     messages that the strategy has neither delivered nor delayed yet
     unasked   what is left of the workload
     requests  further inputs, of which `quota` may be drawn; `serial` counts those drawn
-    watch     is called after each event that changes a node
     """
 
     def __init__(self, run: Run, limits: Limits, random: Random) -> None:
@@ -89,7 +88,6 @@ class Adversary:
         self.unasked = list(limits.plan.inputs.workload)
         self.requests: Sequence[Request] = ()
         self.quota = self.serial = self._nesting = 0
-        self.watch: Callable[[Adversary, Change], None] = lambda *_: None
 
     def fork(self) -> Adversary:
         other = Adversary(self.run.fork(), self.limits, self.random)
@@ -109,14 +107,11 @@ class Adversary:
             return False
         pid = node_of(action)
         crashes = self.random.random() < self.rates.crash_point and self._cut_short(pid, action)
-        mark = len(self.run.changes)
         sent = self.run.apply(action)
         self.fresh += sent
         if crashes:
             self._after_crash(pid)
         self.choose(pid)
-        if len(self.run.changes) > mark:
-            self.watch(self, self.run.changes[mark])
         if self.run.corrupt and self.random.random() < self.rates.second:
             self._second(sent)
         return True
@@ -171,12 +166,6 @@ class Adversary:
         """Deliver any message in flight, even one that only causes a reply."""
         if delayed := [e for e in self.run.network if e.dst in side]:
             self.deliver(self.random.choice(delayed))
-
-    def deliver_backlog(self, side: Sequence[Pid]) -> None:
-        """Deliver the oldest delayed messages, in the order in which they were sent."""
-        delayed = [e for e in self.run.network if e.dst in side and e not in self.fresh]
-        for envelope in delayed[: self.random.choice((2, 4, 8))]:
-            self.deliver(envelope)
 
     def release(self, side: Sequence[Pid]) -> None:
         """Give the delayed messages to these nodes another chance, as when a partition heals."""
@@ -302,12 +291,6 @@ class Adversary:
             self.recover(self.random.choice(sorted(self.run.down)))
         elif self.attempt(Crash(pid := self.random.choice(side))):
             self._after_crash(pid)
-
-    def reboot(self, side: Sequence[Pid]) -> None:
-        """Crash a node if it is up, and recover it."""
-        pid = self.random.choice(side)
-        self.attempt(Crash(pid))
-        self.recover(pid)
 
     def _after_crash(self, pid: Pid) -> None:
         if self.random.random() < self.rates.reboot:

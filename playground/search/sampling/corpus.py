@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from dataclasses import dataclass
 from random import Random
 
 from playground.search.sampling.adversary import Adversary
 from playground.search.sampling.features import Features
-from playground.search.sampling.run import Change
 
 TOURNAMENT = 4
 """The number of entries that are compared to pick one."""
@@ -37,12 +36,12 @@ class _Pool:
         feature = feature, bool(adversary.run.corrupt)
         entry = self._by_feature.get(feature)
         if entry is None:
-            entry = self._by_feature[feature] = _Entry(adversary.fork())
+            entry = self._by_feature[feature] = _Entry(adversary)
             self.entries.append(entry)
         else:
             entry.visits += 1
             if len(adversary.run.log) < len(entry.adversary.run.log):
-                entry.adversary = adversary.fork()
+                entry.adversary = adversary
 
 
 class Corpus:
@@ -52,7 +51,6 @@ class Corpus:
         self._features = features
         self._states, self._steps = _Pool(), _Pool()
         self._truncations, self._conflicts = _Pool(), _Pool()
-        self._after_step, self._after_truncation = _Pool(), _Pool()
 
     def __bool__(self) -> bool:
         return bool(self._steps.entries)
@@ -61,35 +59,19 @@ class Corpus:
         """Record what a run has done since it was last added."""
         run = adversary.run
         if run.changes:
-            shape = self._features.of_state(run)
-            self._states.add(shape, adversary)
+            saved, shape = adversary.fork(), self._features.of_state(run)
+            self._states.add(shape, saved)
             for feature, change in {self._features.of_change(c): c for c in run.changes}.items():
-                self._steps.add(feature, adversary)
+                self._steps.add(feature, saved)
                 if self._features.truncates(change):
-                    self._truncations.add((feature, shape), adversary)
+                    self._truncations.add((feature, shape), saved)
             if (conflict := self._features.of_conflict(run)) is not None:
-                self._conflicts.add(conflict, adversary)
+                self._conflicts.add(conflict, saved)
             run.changes.clear()
 
-    def add_step(self, adversary: Adversary, change: Change) -> None:
-        """Record a run in the middle of a phase, as the next message may undo a step's effect."""
-        feature = self._features.of_change(change)
-        self._after_step.add(feature, adversary)
-        if self._features.truncates(change):
-            self._after_truncation.add((feature, self._features.of_state(adversary.run)), adversary)
-
     def pick(self, random: Random) -> Adversary:
-        """Return a run to continue with further phases."""
         pools = self._states, self._steps, self._truncations, self._conflicts, self._conflicts
-        return _pick(pools, random)
-
-    def pick_for_probe(self, random: Random) -> Adversary:
-        """Return a run that has just taken a rare step, or has reached a rare state."""
-        return _pick((self._after_step, self._after_truncation, self._states), random)
-
-
-def _pick(pools: Sequence[_Pool], random: Random) -> Adversary:
-    pool = random.choice([pool for pool in pools if pool.entries])
-    entry = min(random.choices(pool.entries, k=TOURNAMENT), key=_Entry.cost)
-    entry.visits += 1
-    return entry.adversary.fork()
+        pool = random.choice([pool for pool in pools if pool.entries])
+        entry = min(random.choices(pool.entries, k=TOURNAMENT), key=_Entry.cost)
+        entry.visits += 1
+        return entry.adversary.fork()

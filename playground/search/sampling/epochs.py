@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from playground.core import Ask, Deliver, Fire
 from playground.protocol import Pid
+from playground.search.sampling.run import Run, node_of
 from playground.search.sampling.strategies import BURST, Strategy
 
 HOPS = 10
@@ -19,7 +21,7 @@ def epoch(strategy: Strategy) -> None:
     """Connect a quorum, provoke a change of leader, and submit requests."""
     adversary, random = strategy.adversary, strategy.random
     adversary.rates = adversary.rates._replace(duplicate=0, crash_point=0)
-    previous = strategy.run.recently_active()
+    previous = _recently_active(strategy.run)
     side = strategy.side = _quorum(strategy)
     if random.random() < strategy.crashes / 2:
         adversary.crash(previous or side)
@@ -41,10 +43,16 @@ def _quorum(strategy: Strategy) -> list[Pid]:
     tolerated = min(run.model.crashes + limits.byzantine, (len(limits.counted) - 1) // 2)
     count = min(max(tolerated, 1), len(honest) - 1) if honest and random.random() < 0.85 else 0
     isolated = random.sample(honest, count)
-    latest = next(iter(run.recently_active()), None)  # it may hold state that no other node has
+    latest = next(iter(_recently_active(run)), None)  # it may hold state that no other node has
     if isolated and latest and latest in honest and random.random() < 0.5:
         isolated[0] = latest
     return [pid for pid in run.pids if pid not in isolated]
+
+
+def _recently_active(run: Run) -> list[Pid]:
+    """Return the nodes that took the last few steps, the latest first."""
+    recent = reversed(run.log[-len(run.pids) - 1 :])
+    return [node_of(action) for action in recent if isinstance(action, Deliver | Fire | Ask)]
 
 
 def _elect(strategy: Strategy, returning: list[Pid]) -> None:

@@ -41,12 +41,10 @@ class Features:
 
     def truncates(self, change: Change) -> bool:
         """Return whether a running node removed or overwrote entries of a log."""
-        i, before, _, after, _ = change
+        i, before, _, after = change
         new = self._of(i, after)
         return not self._behaviour.bodies[i][after].down and any(
-            log is not new.get(name)
-            and _is_log(log)
-            and _relation(log, new.get(name)) not in ("same", "more")
+            _is_log(log) and _relation(log, new.get(name)) not in ("same", "more")
             for name, log in self._of(i, before).items()
         )
 
@@ -56,12 +54,11 @@ class Features:
         """
         found = self._changes.get(change)
         if found is None:
-            i, before, action, after, sent = change
+            i, before, action, after = change
             old, new = self._of(i, before), self._of(i, after)
             moved = [(n, _relation(old.get(n), v)) for n, v in new.items() if v != old.get(n)]
             if self._behaviour.bodies[i][after].down:
-                # Every combination of lost variables would count as a discovery.
-                moved = [("crash", str(sent))]
+                moved = []  # every combination of lost variables would count as a discovery
             found = self._changes[change] = (_event(action, old), *moved)
         return found
 

@@ -5,7 +5,7 @@ A batch depends only on the plan, the seed and its number, so any process can ru
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from random import Random
 from typing import Literal, NamedTuple, get_args
@@ -47,11 +47,8 @@ LONGEST_RUN = 600
 RESUME = 0.45
 """The share of runs that continue one from the corpus."""
 
-ON_PROBES = 0.2
-"""The share of steps that goes to probes, which take only a few each."""
-
-CHECK_COST, PROBE_COST = 10, 2
-"""The steps charged for a liveness check and for a probe, in addition to those they take."""
+CHECK_COST = 10
+"""The steps charged for a liveness check in addition to those it takes."""
 
 CACHED_REACTIONS = 100_000
 """The cache size above which the next batch starts with an empty cache, to bound memory."""
@@ -134,32 +131,30 @@ class Fuzzer:
             poll()
 
         runner.steps, runner.poll = 0, report
-        size, share = LATER_BATCHES if number else FIRST_BATCH
-        on_liveness = on_probes = 0
+        (size, share), on_liveness = LATER_BATCHES if number else FIRST_BATCH, 0
         while runner.steps + effort.runs < size:  # runs count too, as they may have no steps
             report()
             effort.runs += 1
             liveness = bool(self._checker.goals) and on_liveness < share * runner.steps
-            probe = not liveness and bool(corpus) and on_probes < ON_PROBES * runner.steps
-            resume = probe or (not liveness and bool(corpus) and random.random() < RESUME)
-            pick = corpus.pick_for_probe if probe else corpus.pick
-            adversary = pick(random) if resume else self._adversary(random)
+            resume = not liveness and bool(corpus) and random.random() < RESUME
+            adversary = corpus.pick(random) if resume else self._adversary(random)
             try:
                 if resume:
                     adversary.quota = INPUTS
                 else:
                     self._begin(adversary, liveness)
-                adversary.watch = corpus.add_step  # not earlier: a saved run needs its first inputs
-                if probe:
-                    on_probes += self._probe(adversary, corpus)
-                elif liveness:
-                    self._explore(adversary, corpus, (0, 0, 0.4, 1, 2))
+                lengths = (
+                    (0, 0, 0.4, 1, 2)
+                    if liveness
+                    else (1, 1.5)
+                    if resume
+                    else (0, 0, 0, 0, 0, 1.5, 2, 3)
+                )
+                self._explore(adversary, corpus, random.choice(lengths))
+                if liveness:
                     before = runner.steps
                     self._check_liveness(adversary, tally)
                     on_liveness += runner.steps - before + CHECK_COST
-                else:
-                    lengths = (1, 1.5) if resume else (0, 0, 0, 0, 0, 1.5, 2, 3)
-                    self._explore(adversary, corpus, lengths)
             except Violated as violated:
                 tally.note(Failure("safety", violated.property.name, tuple(adversary.run.log)))
                 return
@@ -190,10 +185,9 @@ class Fuzzer:
         if rounds or random.random() < 0.3:
             adversary.ask_workload()
 
-    def _explore(self, adversary: Adversary, corpus: Corpus, lengths: Sequence[float]) -> None:
-        """Continue a run for one of these multiples of a short run; 0 is a single race."""
+    def _explore(self, adversary: Adversary, corpus: Corpus, length: float) -> None:
+        """Continue a run for `length` short runs, or with a single race if that is 0."""
         run, random = adversary.run, adversary.random
-        length = random.choice(lengths)
         # Checks cost more than steps, and most violations persist.  Some runs check every state.
         run.stride = random.choice((1, 4, 16, 16, 64, 64, 64, 64))
         strategy, (phase, count) = Strategy(adversary), random.choice(PORTFOLIO)
@@ -205,14 +199,6 @@ class Fuzzer:
             phase(strategy)
             corpus.add(adversary)
         run.check()
-
-    def _probe(self, adversary: Adversary, corpus: Corpus) -> int:
-        """Continue a run with one probe, and return its cost in steps."""
-        before = self.runner.steps
-        Strategy(adversary).probe()
-        corpus.add(adversary)
-        adversary.run.check()
-        return self.runner.steps - before + PROBE_COST
 
     def _check_liveness(self, adversary: Adversary, tally: Tally) -> None:
         """Lose some of the delayed messages, then stop the faults."""

@@ -42,8 +42,8 @@ from playground.values import replace
 POLL = 32
 """The number of steps between two calls of `Runner.poll`."""
 
-Change = tuple[int, int, Action, int, int]
-"""A node's change of state: (node index, state index, action, next state index, messages sent)."""
+Change = tuple[int, int, Action, int]
+"""A node's change of state: (node index, state index, action, next state index)."""
 
 
 class Agenda(NamedTuple):
@@ -152,11 +152,6 @@ class Run:
 
     def up(self) -> list[Pid]:
         return [pid for pid in self.pids if pid not in self.down]
-
-    def recently_active(self) -> list[Pid]:
-        """Return the nodes that took the last few steps, the latest first."""
-        recent = reversed(self.log[-len(self.pids) - 1 :])
-        return [node_of(action) for action in recent if isinstance(action, Deliver | Fire | Ask)]
 
     def timers(self, pid: Pid) -> list[Fire]:
         """Return a node's timers that may fire now, or the options of its pending choice."""
@@ -333,7 +328,7 @@ class Run:
     def _react(self, pid: Pid, action: Action) -> Sequence[Envelope]:
         done, i = self.reaction(pid, action), self.runner.index[pid]
         if done.body != self.bodies[i]:
-            self.changes.append((i, self.bodies[i], action, done.body, len(done.sent)))
+            self.changes.append((i, self.bodies[i], action, done.body))
             self.bodies[i], self._changed = done.body, True
             if self.body(pid).down != (pid in self.down):
                 self.down ^= {pid}

@@ -120,32 +120,6 @@ class Strategy:
                     left -= 1
         adversary.fresh.clear()
 
-    def probe(self) -> None:
-        """Test a node, or all nodes of its role in turn, before anything can repair its state:
-        reboot it, give it inputs and timeouts, and then deliver old messages to it."""
-        adversary, random, run = self.adversary, self.random, self.run
-        latest = run.recently_active()[:1]
-        nodes = latest if latest and random.random() < 0.7 else [random.choice(run.pids)]
-        if random.random() < 0.35:
-            roles = adversary.limits.plan.start.nodes
-            nodes = [pid for pid in run.pids if type(roles[pid]) is type(roles[nodes[0]])]
-            random.shuffle(nodes)
-        moves: list[Move] = [adversary.ask, adversary.ask, adversary.timeout]
-        moves += [adversary.reboot] * (3 if run.model.recovery else 0)
-        moves = random.choices(moves, k=random.choice((0, 1, 1, 1, 1, 2)))
-        if random.random() < 0.4:
-            moves.insert(0, adversary.deliver_stale)
-        moves += random.choice(([adversary.deliver_backlog], [adversary.deliver_stale] * 2))
-        adversary.fresh.clear()
-        for pid in nodes:
-            self.side = [pid]
-            for move in moves:
-                self.lie()
-                move(self.side)
-        for _ in range(random.choice((0, 0, 0, 2 * len(run.pids)))):
-            if adversary.fresh:
-                adversary.deliver(adversary.take_fresh())
-
     def hold_kinds(self) -> None:
         """Make a few moves while some kinds of message reach one node or none."""
         self._repartition()
