@@ -19,10 +19,9 @@ SIGNS = re.compile("[\x00-\x09\x0b-\x1f\u2190-\u21ff\u2500-\u27bf`]|\\*\\*")
 
 
 @pytest.mark.parametrize("name", scenarios.names())
-def test_it_teaches_plays_as_it_states_reads_well_and_can_be_saved(
+def test_a_scenario_meets_its_expectations_and_prints_plain_text(
     name: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """One test, as there are hundreds of scenarios: each is played once, and once more as saved."""
     one = Playback(load_scenario(scenarios.find(name)))
     assert one.scenario.lesson
     assert all(step.say or step.ask for step in one.scenario.step)
@@ -36,6 +35,17 @@ def test_it_teaches_plays_as_it_states_reads_well_and_can_be_saved(
     assert one.warnings() == []
     assert not SIGNS.search(told)
 
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(name, marks=pytest.mark.slow if i % 8 else ())
+        for i, name in enumerate(scenarios.names())
+    ],
+)
+def test_a_saved_copy_of_a_scenario_reaches_the_same_state(name: str) -> None:
+    one = Playback(load_scenario(scenarios.find(name)))
+    list(one.play())
     again = Playback(parse(dump(as_scenario(one.session, "Saved")), Path("saved.toml")))
     list(again.play())
     assert [e for e in again.end() if not e.ok] == []

@@ -22,7 +22,7 @@ from playground.text.errors import BadInput
 each_protocol = pytest.mark.parametrize("name", names())
 
 each_seed = pytest.mark.parametrize(
-    "seeds", [range(3), pytest.param(range(3, 30), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(2), pytest.param(range(2, 30), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 
 STEPS = 150
