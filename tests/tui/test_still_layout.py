@@ -63,7 +63,7 @@ def test_panes_tile_the_screen_and_no_tab_or_narration_moves_the_queue(columns, 
 def test_nodes_that_scroll_anyway_leave_room_for_the_diagram():
     needs = Needs(50, None, lambda _, most: min(25, most), 0, 55)
     plan = full_plan(Region(0, 0, 120, 35), needs, LayoutChoices("cluster", None, "cluster"))
-    assert plan["diagram"].height >= 7 and plan["nodes"].height >= 4
+    assert plan["diagram"].height >= 8 and plan["nodes"].height >= 4
 
 
 @on_screen

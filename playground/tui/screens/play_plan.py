@@ -106,7 +106,7 @@ def full_plan(area: Region, needs: Needs, choices: LayoutChoices) -> Plan:
         preferred = max(CLUSTER_ROWS, rows // 3)
     top = max(min(preferred, max(rows * 2 // 5, CLUSTER_ROWS - 1)), MIN_TOP_ROWS)
     limit = min(rows - top - QUEUE_ROWS, rows * 2 // 5)
-    beside_diagram = rows - top - QUEUE_ROWS - DIAGRAM_ROWS
+    beside_diagram = rows - top - 2 * QUEUE_ROWS  # the queue and the diagram share the rest
     if needs.nodes > limit * (columns // LINE_COLUMNS) and beside_diagram >= MIN_SCROLLING_ROWS:
         limit = min(limit, beside_diagram)  # the nodes scroll anyway, so keep the diagram
     nodes = needs.node_rows(columns, limit)
