@@ -40,6 +40,7 @@ class Pixel(Record):
 
 
 @given(ITEMS, st.randoms())
+@pytest.mark.slow
 def test_equal_maps_behave_equally_whatever_their_history(items: list[Any], random: Any) -> None:
     one = Map(items)
     shuffled = random.sample(items, len(items))

@@ -26,6 +26,7 @@ def solution(*lines: str) -> str:
     )
 
 
+@pytest.mark.slow
 def test_a_search_solves_each_challenge_in_as_many_moves_as_its_par(cli: Cli) -> None:
     ran = cli("grade", *scenarios.challenges(), "--json")
     assert ran.status == 0

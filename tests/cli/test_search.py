@@ -40,6 +40,7 @@ def test_a_clean_search_is_complete_and_says_what_it_never_tried(cli: Cli) -> No
     assert "agreement" in idle.json["never_judged"]
 
 
+@pytest.mark.slow
 def test_a_fast_search_reports_the_odds_that_it_missed_something(cli: Cli) -> None:
     exact = cli("search", *SMALL, "--json").json
     ran = cli("search", *SMALL, "--fast", "--json")
@@ -371,6 +372,7 @@ def test_ctrl_c_reports_what_was_covered() -> None:
     assert "Traceback" not in err
 
 
+@pytest.mark.slow
 def test_a_terminal_sees_how_far_it_is() -> None:
     command = ["-m", "playground", "search", *LONG, "--time", "4"]
     screen = pexpect.spawn(

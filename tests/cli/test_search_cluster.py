@@ -61,6 +61,7 @@ def workload(nodes):
 '''
 
 
+@pytest.mark.slow
 def test_a_protocol_from_a_file_is_searched_there(
     cli: Cli, cluster: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -131,6 +132,7 @@ def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPat
     assert ran.status == 2 and "pip install 'protocol-playground[cluster]'" in ran.err
 
 
+@pytest.mark.slow
 def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(cluster: str) -> None:
     command = ["-m", "playground", "search", *LONG, "--cluster", cluster]
     screen = pexpect.spawn(

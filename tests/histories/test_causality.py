@@ -171,6 +171,7 @@ def test_sequential_is_causal_and_causal_gives_all_session_guarantees(ops: Histo
 
 @given(small(TWO_KEYS))
 @settings(max_examples=400)
+@pytest.mark.slow
 def test_the_causal_check_agrees_with_brute_force(ops: History) -> None:
     assert causal(ops).holds == brute_causal(ops)
 

@@ -141,6 +141,7 @@ def test_a_replica_that_crashes_forgets_who_waits_and_is_asked_again() -> None:
     assert run.verdicts()["answered"] == "reached"
 
 
+@pytest.mark.slow
 def test_no_run_of_a_client_that_moves_breaks_a_property() -> None:
     start = played(NAME, "ask c1 Put key=x value=A", setup={"n": 2, "clients": 1}).world
     extra = (Ask("c1", Move("p2")), Ask("c1", Get("x")))

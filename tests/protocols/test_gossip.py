@@ -25,6 +25,7 @@ def test_pushed_news_need_about_log2_n_and_ln_n_rounds(n: int) -> None:
     assert abs(median(rounds("push", n)) - log2(n) - log(n)) < 2
 
 
+@pytest.mark.slow
 def test_it_is_quicker_to_tell_and_to_ask() -> None:
     assert median(rounds("both", 16)) < median(rounds("pull", 16)) < median(rounds("push", 16))
 

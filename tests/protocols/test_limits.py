@@ -95,6 +95,7 @@ def test_an_idle_leader_catches_up_with_the_next_command():
     assert [*run.world.nodes["p1"].log.values()] == ["A", "B"]
 
 
+@pytest.mark.slow
 def test_a_lost_decision_is_no_bug_of_synod():
     fuzz(load("synod_ofcons"), 8_000, setup={"jump": True}).check()
 

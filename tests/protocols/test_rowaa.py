@@ -73,6 +73,7 @@ def test_impatience_alone_makes_a_read_miss_a_write() -> None:
     assert len(report.violation.trace) == 6
 
 
+@pytest.mark.slow
 def test_with_a_quorum_it_takes_more_than_impatience() -> None:
     start = played(NAME, WRITE, setup={"servers": 2, "quorum": True}).world
     impatient = Faults(timers=1, extra=(Ask("c2", Read()),))

@@ -61,6 +61,7 @@ def test_nothing_breaks_if_two_sites_crash(n: int, states: int) -> None:
     assert (result.complete, result.violation, result.states) == (True, None, states)
 
 
+@pytest.mark.slow
 def test_nobody_waits_for_a_site_that_is_down() -> None:
     """Whoever crashes, the others decide."""
     faults = Faults(crashes=2, recoveries=0)

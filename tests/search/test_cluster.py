@@ -132,6 +132,7 @@ def test_the_lowest_numbered_walk_reports_its_violation(cluster: str) -> None:
     assert there.violation is not None and there.violation == here.violation
 
 
+@pytest.mark.slow
 def test_a_worker_that_is_killed_costs_work_and_not_the_result(
     local_cluster: Any, cluster: str
 ) -> None:

@@ -390,6 +390,7 @@ def test_a_search_without_caching_gives_the_same_result(
     assert found is not None and len(found.trace) == 5
 
 
+@pytest.mark.slow
 def test_the_memory_bound_includes_node_states() -> None:
     """A node with as many states as there are worlds needs more memory than the worlds."""
     result = run(models.log(7), [], bounds=Bounds(memory=5_000_000))

@@ -34,6 +34,7 @@ def pair(**setup: Any) -> Session:
     return session("commit/two_phase_commit", {"participants": 2, **setup})
 
 
+@pytest.mark.slow
 def test_two_phase_commit_terminates_without_crashes() -> None:
     found = find_violation(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
     assert found.result.complete and found.result.violation is None
@@ -47,6 +48,7 @@ def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
     assert "blocked" in found.report()["violation"]["why"]
 
 
+@pytest.mark.slow
 def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
     quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=1)
     assert find_violation(pair(), quarry).result.complete
@@ -77,6 +79,7 @@ def test_a_traitor_cannot_block_generals_in_rounds() -> None:
     assert result.states > 4 * honest.states  # each of four may be the traitor
 
 
+@pytest.mark.slow
 def test_a_reported_dead_end_is_one_but_its_predecessor_is_not() -> None:
     asked = played("commit/two_phase_commit", "ask c Begin", setup={"participants": 2})
     goal = asked.protocol.property("decided")
@@ -237,6 +240,7 @@ def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
     assert find_violation(start, quarry).result.violation is None
 
 
+@pytest.mark.slow
 def test_rounds_that_repeat_are_searched_once_unless_they_near_a_limit():
     def tossing(**setup):
         run = session("impossibility/ben_or", {"n": 2, "f": 0, **setup})

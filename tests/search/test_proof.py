@@ -87,6 +87,7 @@ def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, 
 
 
 @pytest.mark.usefixtures("at_once")
+@pytest.mark.slow
 def test_a_repeatedly_paused_proof_gives_the_same_result(monkeypatch):
     whole = search(paxos, faults=CRASH).check()
     monkeypatch.setattr(prover, "HEAD_START", 0)

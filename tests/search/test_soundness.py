@@ -161,6 +161,7 @@ def test_messages_that_only_compare_equal_are_refused_or_named(write):
     assert "1 and True" in assumed
 
 
+@pytest.mark.slow
 def test_merged_rounds_qualify_the_verdict(write, capsys):
     assert run(["search", write(ROUNDS.format(10**9)), "--property", "goal"]) == 0
     out = capsys.readouterr().out

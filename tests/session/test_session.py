@@ -61,6 +61,7 @@ def test_a_message_that_was_delivered_long_ago_can_be_replayed() -> None:
 
 
 @given(st.lists(st.sampled_from(DEEDS), max_size=30))
+@pytest.mark.slow
 def test_a_step_is_what_a_fair_schedule_would_do_that_looks_at_all_again(lines: list[str]) -> None:
     one, other = played("consensus/paxos", ASK), played("consensus/paxos", ASK)
     for line in lines:

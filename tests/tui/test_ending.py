@@ -162,6 +162,7 @@ def read(child: pexpect.spawn[str], quiet: float = 0.5) -> int:
     return count
 
 
+@pytest.mark.slow
 def test_no_frames_queue_for_a_terminal_that_does_not_take_them() -> None:
     child = start("detectors/heartbeat")
     child.expect_exact(" help")
