@@ -14,12 +14,12 @@ from typing import Any
 from distributed import LocalCluster
 
 from playground.catalog.catalog import load
+from playground.model_checker.result import Result
 from playground.search import Bounds, Faults, search
-from playground.search.result import Result
+from playground.search.find import find_violation
+from playground.search.options import SearchOptions
 from playground.session.session import Session
-from playground.session_search.find import find_violation
-from playground.session_search.search_options import SearchOptions
-from tests.search.models import agreement, paxos
+from tests.model_checker.models import agreement, paxos
 
 WORKERS = 2
 ROUNDS = 2

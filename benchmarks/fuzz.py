@@ -22,11 +22,11 @@ from typing import Any, NamedTuple
 from benchmarks.planted import HELD_OUT, TUNING
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import settings
-from playground.search.errors import Stopped
+from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
+from playground.fuzz.planning import Scope
+from playground.model_checker.errors import Stopped
+from playground.search.failing_run import FailingRun
 from playground.session.session import Session
-from playground.session_search.failing_run import FailingRun
-from playground.session_search.fuzz.campaign import Budget, FuzzProgress, fuzz
-from playground.session_search.fuzz.planning import Scope
 from playground.text.errors import BadInput
 
 

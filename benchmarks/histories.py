@@ -11,12 +11,12 @@ from collections.abc import Hashable, Iterator
 from typing import Any
 
 from benchmarks.measure import Figure, paired
-from playground.histories.history import History
-from playground.histories.linear import linearizable
-from playground.histories.objects import CasRegister, KeyValue, Sequential
-from playground.recordings.edn import read
-from playground.recordings.places import Source
-from tests.histories.histories import broken, cas_calls, kv_calls, simulated
+from playground.formats.jepsen.edn import read
+from playground.formats.jepsen.places import Source
+from playground.protocol.consistency.history import History
+from playground.protocol.consistency.linear import linearizable
+from playground.protocol.consistency.objects import CasRegister, KeyValue, Sequential
+from tests.protocol.consistency.histories import broken, cas_calls, kv_calls, simulated
 
 TARGETS = {"cas 170, 5 processes": (50, 300)} | {
     "kv 2000, 10 keys, 10 processes": (100, 200),

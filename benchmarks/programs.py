@@ -14,13 +14,13 @@ import psutil
 
 from benchmarks.measure import ROOT, Figure
 from playground.catalog.program_file import ProgramFile
-from playground.programs.history import stop_all
+from playground.maelstrom.reactions import stop_all
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.transitions import MessageAction
 from playground.testing import fuzz, load
 
-EXAMPLES = ROOT / "playground" / "programs" / "examples"
+EXAMPLES = ROOT / "playground" / "maelstrom" / "examples"
 
 REQUEST = b'{"src":"c0","dest":"n0","body":{"type":"echo","echo":"hello","msg_id":1}}\n'
 

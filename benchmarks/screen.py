@@ -172,7 +172,7 @@ def bare() -> None:
 def gossip(flights: int, events: int) -> None:
     """Run the play screen with `flights` messages in flight, after `events` steps."""
     from playground.catalog import catalog
-    from playground.journal.journal import Journal
+    from playground.session.journal.journal import Journal
     from playground.session.session import Session
     from playground.tui.app import Playground
     from playground.tui.session.open_session import OpenSession

@@ -17,9 +17,9 @@ from statistics import median
 
 from benchmarks.measure import Figure, cpu_of, timed
 from playground.core import World
-from playground.search.engine import run
-from playground.search.result import Result
-from tests.search.models import agreement, paxos
+from playground.model_checker.engine import run
+from playground.model_checker.result import Result
+from tests.model_checker.models import agreement, paxos
 
 EVENTS = 200_000
 ROUNDS = 5

@@ -1,4 +1,4 @@
-/* The model `two_phase` of tests/search/models.py, for Spin: messages stay once they are sent.
+/* The model `two_phase` of tests/model_checker/models.py, for Spin: messages stay once they are sent.
  *
  * spin -DN=7 -a -o2 two_phase.pml && cc -O2 -DSAFETY -DNOREDUCE -o pan pan.c && ./pan -E
  */

@@ -9,18 +9,18 @@ from typing import Any, NamedTuple
 
 from playground.catalog import catalog, program_names
 from playground.catalog.catalog import ProtocolFile
+from playground.fuzz import campaign
+from playground.fuzz.planning import Scope
+from playground.fuzz.result import FuzzResult
 from playground.protocol import Map, Pid
 from playground.search import Bounds, Faults, Result
+from playground.search import inputs as search_inputs
+from playground.search.library import search
+from playground.session import simulate as simulation
 from playground.session.schedule import Odds
 from playground.session.session import Session
+from playground.session.simulate import Plan, Policy, Summary
 from playground.session.verdicts import Word, bugs
-from playground.session_search import search_inputs
-from playground.session_search.fuzz import campaign
-from playground.session_search.fuzz.planning import Scope
-from playground.session_search.fuzz.result import FuzzResult
-from playground.session_search.library import search
-from playground.simulation import simulate as simulation
-from playground.simulation.simulate import Plan, Policy, Summary
 from playground.text.errors import BadInput
 
 __all__ = [

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from playground.catalog.catalog import load
 from playground.catalog.scenario import parse
 from playground.protocol import Map
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
 
 ROOT = Path(__file__).parent.parent

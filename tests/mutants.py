@@ -33,14 +33,18 @@ from playground.catalog.catalog import load
 from playground.catalog.protocol_index import packaged
 from playground.catalog.scenario import load as load_scenario
 from playground.protocol.events import Emit
-from playground.scripts.save import script
+from playground.session.playback.save import script
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from tests.test_walks import asked, odds
+from tests.protocols.test_walks import asked, odds
 
 TESTS = Path(__file__).parent
-OF_ALL = [TESTS / "test_scenarios.py", TESTS / "search/test_bugs.py", TESTS / "test_walks.py"]
+OF_ALL = [
+    TESTS / "scenarios/test_scenarios.py",
+    TESTS / "search/test_bugs.py",
+    TESTS / "protocols/test_walks.py",
+]
 """They test every protocol."""
 
 OPTIONS = [

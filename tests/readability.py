@@ -16,14 +16,14 @@ from playground.catalog.catalog import load
 from playground.protocol.display import declared_pane
 from playground.protocol.labels import declared_label
 from playground.protocol.roles import stack, variables
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import RandomSchedule
 from playground.text.styled_text import plain
 from playground.tui.widgets.node_lines import pane_height, pane_lines
 from playground.tui.widgets.queue import AGE, queue_line
 from playground.values import parts_of
 from playground.views.view import node_view, queue_row
-from tests.test_walks import asked, odds
+from tests.protocols.test_walks import asked, odds
 
 PANE, QUEUE = 24, 70  # the narrowest pane and the inside of the queue at 120x40
 MAX_ROWS = 5

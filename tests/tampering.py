@@ -22,8 +22,8 @@ from playground.views.cluster import cluster
 from playground.views.picture_export import as_json
 from playground.views.pictures import drawings, stacked
 from playground.views.view import happened, node_view
+from tests.protocols.test_walks import asked
 from tests.readability import message, pane, random_run, scripted_runs, states
-from tests.test_walks import asked
 
 STEPS = 25
 

@@ -16,10 +16,10 @@ from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from playground.catalog import catalog, comparisons, scenario, scenarios
-from playground.journal.journal import Journal
-from playground.scripts.playback import Playback
+from playground.session.journal.journal import Journal
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.session.open_session import OpenSession
 

@@ -15,7 +15,7 @@ import typer.main
 from playground.catalog import scenarios
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
-from playground.session_search.search_request import BOUNDS
+from playground.search.request import BOUNDS
 from playground.text.command_help import NOTATION, SCREEN
 from playground.text.grammar import WORDS
 from playground.text.terms import TERMS

@@ -12,13 +12,13 @@ from typing import TypeVar, cast
 from playground.catalog.catalog import ProtocolFile
 from playground.catalog.program_names import program_name, split
 from playground.core import Action, Envelope, World
-from playground.programs.definition import ProgramProtocol
-from playground.programs.history import Program
-from playground.programs.messages import JsonMessage, classes_with_fields, line_of
-from playground.programs.node import Node
-from playground.programs.run import Run
-from playground.programs.settling import settle
-from playground.programs.workloads import WORKLOADS
+from playground.maelstrom.definition import ProgramProtocol
+from playground.maelstrom.messages import JsonMessage, classes_with_fields, line_of
+from playground.maelstrom.node import Node
+from playground.maelstrom.reactions import Program
+from playground.maelstrom.run import Run
+from playground.maelstrom.settling import settle
+from playground.maelstrom.workloads import WORKLOADS
 from playground.protocol import Event, Map, Message
 from playground.protocol.pictures import Picture
 from playground.text.errors import BadInput, unknown

@@ -48,11 +48,11 @@ def _validate(name: str) -> None:
     if not comparisons.exists(name):
         file = opened(name).file
         if file.scenario.challenge is not None:
-            from playground.grading.challenge import Task
+            from playground.teaching.grading.challenge import Task
 
             Task(file)
         return
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare.lanes import SideBySide
 
     SideBySide(comparisons.find(name))
 

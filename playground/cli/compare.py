@@ -21,8 +21,8 @@ from playground.text.styled_text import plain
 
 if TYPE_CHECKING:
     from playground.catalog.comparison import ComparisonStep
-    from playground.side_by_side.compare import ComparisonRow, SideBySide
-    from playground.side_by_side.partition_status import PartitionStatus
+    from playground.teaching.compare.lanes import ComparisonRow, SideBySide
+    from playground.teaching.compare.partition_status import PartitionStatus
 
 Lanes = Annotated[
     list[str] | None,
@@ -48,7 +48,7 @@ def command(lane: Lanes = None, script: Script = "", as_json: JSON = False) -> i
     Exits with 0 if all expectations are met, with 1 if any is not, and with 2 on bad input.
     """
     from playground.catalog.comparisons import find
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare.lanes import SideBySide
 
     lane = lane or []
     if not script:
@@ -138,7 +138,7 @@ def _print_phases(rows: list[ComparisonRow]) -> None:
     """Print availability and consistency before, during and after each partition, and whether the
     last reads agree.
     """
-    from playground.side_by_side.partition_status import phases
+    from playground.teaching.compare.partition_status import phases
 
     tables: dict[tuple[str, ...], list[list[str]]] = {}
     for name in rows[0].views if rows else ():

@@ -35,7 +35,7 @@ def _play(script: str) -> int:
 
     if not comparisons.exists(script):
         return play.print_playback(play.opened(script))
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare.lanes import SideBySide
 
     return compare.print_comparison(SideBySide(comparisons.find(script)))
 

@@ -21,8 +21,8 @@ Protocol = Annotated[
 def command(protocol: Protocol, as_json: JSON = False) -> None:
     """Describe a protocol: its guarantees, model, messages, properties, costs, bugs and code."""
     from playground.catalog.catalog import load
-    from playground.explain.page import page
-    from playground.explain.page_text import markdown
+    from playground.views.explain.page import page
+    from playground.views.explain.page_text import markdown
 
     found = page(load(protocol))
     if as_json:

@@ -17,14 +17,14 @@ from playground.catalog import comparisons
 from playground.cli import names
 from playground.cli.out import error, is_terminal
 from playground.cli.play import Until, opened, result
-from playground.exports.recognition import is_export
+from playground.formats.export.recognition import is_export
 from playground.text.errors import BadInput, unknown
 from playground.text.writing import protect, write_text
 
 if TYPE_CHECKING:
-    from playground.scripts.playback import Playback
+    from playground.session.playback.playback import Playback
     from playground.session.session import Session
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare.lanes import SideBySide
 
 
 @dataclass(frozen=True)
@@ -69,7 +69,7 @@ class Exported:
         return comparisons.exists(self.name)
 
     def side_by_side(self) -> SideBySide:
-        from playground.side_by_side.compare import SideBySide
+        from playground.teaching.compare.lanes import SideBySide
 
         return SideBySide(comparisons.find(self.name))
 
@@ -91,7 +91,7 @@ def as_text(wanted: Exported) -> str:
     """Return the space-time diagram as text. A comparison gets one per protocol and a verdict
     table.
     """
-    from playground.exports.drawing import as_text
+    from playground.formats.export.drawing import as_text
     from playground.text.styled_text import visible
 
     if not wanted.compared:
@@ -102,7 +102,7 @@ def as_text(wanted: Exported) -> str:
 
 def _verdicts(lanes: SideBySide) -> str:
     """Format the verdict table, with a row per verdict and a column per protocol."""
-    from playground.side_by_side.verdict_table import verdict_table
+    from playground.teaching.compare.verdict_table import verdict_table
     from playground.text.styled_text import pad, plain, visible, width
 
     table = verdict_table(lanes)
@@ -116,42 +116,42 @@ def _verdicts(lanes: SideBySide) -> str:
 
 def as_svg(wanted: Exported) -> str:
     """Return the space-time diagram as SVG."""
-    from playground.exports.drawing import stacked_svg
+    from playground.formats.export.drawing import stacked_svg
 
     return stacked_svg(wanted.sessions())
 
 
 def as_mermaid(wanted: Exported) -> str:
     """Return a Mermaid sequence diagram, for GitHub and wikis."""
-    from playground.exports.mermaid import as_mermaid
+    from playground.formats.export.mermaid import as_mermaid
 
     return as_mermaid(wanted.playback.session, wanted.title)
 
 
 def as_shiviz(wanted: Exported) -> str:
     """Return a log with vector clocks, for ShiViz."""
-    from playground.exports.shiviz import as_shiviz
+    from playground.formats.export.shiviz import as_shiviz
 
     return as_shiviz(wanted.playback.session)
 
 
 def as_cast(wanted: Exported) -> str:
     """Return an asciinema recording of the narration and the diagram."""
-    from playground.exports.cast import as_cast
+    from playground.formats.export.cast import as_cast
 
     return as_cast(opened(wanted.name), wanted.until)
 
 
 def as_itf(wanted: Exported) -> str:
     """Return all states in ITF, the trace format of Apalache and Quint."""
-    from playground.exports.states import as_itf
+    from playground.formats.export.states import as_itf
 
     return as_itf(wanted.playback.session, wanted.title)
 
 
 def as_tla(wanted: Exported) -> str:
     """Return all states as a TLA+ module, named after the output file as TLA+ requires."""
-    from playground.exports.states import as_tla
+    from playground.formats.export.states import as_tla
 
     stem = (wanted.output or Path(wanted.name)).stem
     name = re.sub(r"\W", "_", stem, flags=re.ASCII)
@@ -165,7 +165,7 @@ def as_tla(wanted: Exported) -> str:
 
 def as_jepsen(wanted: Exported) -> str:
     """Return the reads and writes as a Jepsen history."""
-    from playground.exports.operations import as_jepsen
+    from playground.formats.export.operations import as_jepsen
 
     return as_jepsen(wanted.playback.session)
 

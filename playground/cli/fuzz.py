@@ -21,7 +21,7 @@ from playground.text.english import listed
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.session_search.fuzz.result import FuzzResult
+    from playground.fuzz.result import FuzzResult
 
 DEFAULT_JOBS = 8
 """The maximum number of processes without --jobs. It is limited because each has its own cache."""
@@ -72,9 +72,9 @@ def command(
     A failing run is shrunk and confirmed by replay. Exits with 0 if no violation is found, with 1
     if one is, and with 2 on bad input or if a handler raises an exception.
     """
-    from playground.session_search.failing_run import FailingRun
-    from playground.session_search.fuzz.campaign import Budget, fuzz
-    from playground.session_search.fuzz.planning import Scope
+    from playground.fuzz.campaign import Budget, fuzz
+    from playground.fuzz.planning import Scope
+    from playground.search.failing_run import FailingRun
 
     if workload or nodes is not None:
         save = save or Path(f"{Path(target).resolve().stem}_failure.toml")

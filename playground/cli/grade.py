@@ -18,7 +18,7 @@ from playground.text.english import quantity
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.grading.rows import Row
+    from playground.teaching.grading.rows import Row
 
 Files = Annotated[
     list[str] | None,
@@ -57,9 +57,9 @@ def command(
 
     Exits with 0 if all are solved, with 1 if any is not, and with 2 on bad input.
     """
-    from playground.grading import grader, rows
-    from playground.grading.submissions import collect, student
-    from playground.grading.worker import Limits
+    from playground.teaching.grading import grader, rows
+    from playground.teaching.grading.submissions import collect, student
+    from playground.teaching.grading.worker import Limits
 
     if as_json and as_csv:
         raise BadInput("--json and --csv can't be combined; choose one")

@@ -124,10 +124,10 @@ def command(
 
     from playground.cli.lincheck_json import report
     from playground.cli.lincheck_text import print_result
-    from playground.histories.errors import BadHistory
-    from playground.histories.guarantees import check_guarantee as judge
-    from playground.recordings.hints import hints
-    from playground.recordings.jepsen import load
+    from playground.formats.jepsen.hints import hints
+    from playground.formats.jepsen.loading import load
+    from playground.protocol.consistency.errors import BadHistory
+    from playground.protocol.consistency.guarantees import check_guarantee as judge
     from playground.text.errors import unknown
 
     if not time > 0:  # also rejects nan

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from playground.histories.history import UNKNOWN, CheckResult, Operation
-from playground.histories.linear import LinearizabilityResult
-from playground.recordings.edn import Keyword, Symbol
-from playground.recordings.jepsen import Recording
+from playground.formats.jepsen.edn import Keyword, Symbol
+from playground.formats.jepsen.loading import Recording
+from playground.protocol.consistency.history import UNKNOWN, CheckResult, Operation
+from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.values import Map, text
 
 

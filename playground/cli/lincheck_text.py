@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from playground.cli.lincheck_json import native
 from playground.cli.out import say, shown
-from playground.histories.guarantees import GUARANTEES
-from playground.histories.history import CheckResult
-from playground.histories.linear import LinearizabilityResult
-from playground.recordings.jepsen import Recording
+from playground.formats.jepsen.loading import Recording
+from playground.protocol.consistency.guarantees import GUARANTEES
+from playground.protocol.consistency.history import CheckResult
+from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.views.intervals import drawn, relevant
 
 DRAWN = 24

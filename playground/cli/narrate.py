@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from playground.catalog.scenario import Question
 from playground.cli.out import say
-from playground.scripts.expectations import Expectation
+from playground.session.playback.expectations import Expectation
 from playground.text.styled_text import plain, prose
 from playground.views.narration import word
 

@@ -20,7 +20,7 @@ from playground.text.errors import BadInput, unknown
 KINDS = ("protocol", "scenario", "programs")
 DEFAULT = "consensus/paxos"
 SCAFFOLD = Path(__file__).parent / "scaffold"
-PROGRAMS = Path(__file__).parents[1] / "programs" / "examples"
+PROGRAMS = Path(__file__).parents[1] / "maelstrom" / "examples"
 
 
 def kinds(incomplete: str) -> list[str]:
@@ -127,7 +127,7 @@ def _scenario(path: Path, protocol: str) -> str:
 
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump
-    from playground.simulation.outline import outline
+    from playground.session.playback.outline import outline
 
     scenario = outline(load(protocol))
     scenario.title = path.stem.replace("_", " ").capitalize()

@@ -130,8 +130,8 @@ def _as_text(name: str, until: int | None, setup: dict[str, Any]) -> int:
     from playground.catalog.catalog import load
     from playground.catalog.scenario import dump, parse
     from playground.cli.play_text import PlaybackPrinter
-    from playground.scripts.playback import Playback
-    from playground.simulation.outline import outline
+    from playground.session.playback.outline import outline
+    from playground.session.playback.playback import Playback
 
     must_be_known(name)
     scenario = outline(load(name), setup)

@@ -14,7 +14,7 @@ from playground.cli.out import emit, say
 from playground.text.errors import BadInput
 
 if TYPE_CHECKING:
-    from playground.scripts.playback import Playback
+    from playground.session.playback.playback import Playback
 
 Scenarios = Annotated[
     list[str],
@@ -70,7 +70,7 @@ def _as_json(names: list[str], until: int | None, seed: int | None) -> int:
 
 def result(name: str, until: int | None = None, seed: int | None = None) -> dict[str, Any]:
     """Return the run of a scenario as one JSON object. Raises BadInput."""
-    from playground.scripts.report import report
+    from playground.formats.export.playback_json import report
 
     playback = opened(name, seed)
     compared = [e for played in playback.play(until) for e in played.expectations]
@@ -88,7 +88,7 @@ def print_playback(playback: Playback, speed: float | None = None, until: int | 
 def opened(name: str, seed: int | None = None) -> Playback:
     """Load and validate a scenario. Raises BadInput, with the location or the closest name."""
     from playground.catalog.scenario import load
-    from playground.scripts.playback import Playback
+    from playground.session.playback.playback import Playback
 
     if comparisons.exists(name):
         raise BadInput(f"{name} is a comparison; try playground compare {name}")

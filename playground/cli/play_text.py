@@ -8,9 +8,9 @@ from collections.abc import Iterable, Sequence
 
 from playground.cli.narrate import expectation, question
 from playground.cli.out import columns, costs, say, shown
-from playground.scripts.expectations import Expectation
-from playground.scripts.playback import Playback, Played
 from playground.session.events import StepRecord
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Playback, Played
 from playground.session.state import cost
 from playground.text.english import listed, sentence
 from playground.text.markdown import paragraphs

@@ -22,9 +22,9 @@ from playground.text.property_names import full_title, verdict_phrase
 from playground.values import Map
 
 if TYPE_CHECKING:
-    from playground.search.result import Progress
-    from playground.session_search.find import SearchOutcome
-    from playground.session_search.search_options import SearchOptions
+    from playground.model_checker.result import Progress
+    from playground.search.find import SearchOutcome
+    from playground.search.options import SearchOptions
 
 KINDS = {
     "shortest": "Shortest counterexample",
@@ -72,11 +72,11 @@ def command(
     If --property names a goal, look for states from which it is unreachable, and for livelocks.
     Exits with 0 if no violation is found, with 1 if one is, and with 2 on bad input.
     """
-    from playground.search.result import Bounds
-    from playground.session_search.failing_run import FailingRun
-    from playground.session_search.find import find_violation
-    from playground.session_search.save_run import save_counterexample
-    from playground.session_search.search_options import SearchOptions
+    from playground.model_checker.result import Bounds
+    from playground.search.failing_run import FailingRun
+    from playground.search.find import find_violation
+    from playground.search.options import SearchOptions
+    from playground.search.save_run import save_counterexample
 
     shared.check_options(time, save, force)
     session, asked = shared.starting_point(target, set_ or [], ask or [], until, auth)
@@ -142,7 +142,7 @@ def _count(option: str, given: str) -> int | None:
 
 def _horizon(given: str) -> Fraction | None:
     """Parse --horizon, the maximum elapsed time. None means unbounded."""
-    from playground.session_search.search_options import HORIZON
+    from playground.search.options import HORIZON
 
     if given == "any":
         return None

@@ -19,15 +19,15 @@ from playground.text.writing import protect
 if TYPE_CHECKING:
     from playground.core import Ask
     from playground.protocol import Model
+    from playground.search.failing_run import FailingRun
     from playground.session.session import Session
-    from playground.session_search.failing_run import FailingRun
 
 P = TypeVar("P")
 
 
 def check_options(time: float, save: Path | None, force: bool) -> None:
     """Reject options that would otherwise fail only after the search."""
-    from playground.session_search.save_run import is_saved_run
+    from playground.search.save_run import is_saved_run
 
     if time != time:
         raise BadInput("--time should be a number of seconds, not nan")
@@ -46,9 +46,9 @@ def starting_point(
 ) -> tuple[Session, tuple[Ask, ...]]:
     """Return the session to search from and the inputs that the search may submit."""
     from playground.catalog import catalog, scenario, scenarios
-    from playground.scripts.playback import Playback
+    from playground.search.inputs import asks, asks_left
+    from playground.session.playback.playback import Playback
     from playground.session.session import Session
-    from playground.session_search.search_inputs import asks, asks_left
 
     if not scenarios.exists(target):
         if until:
@@ -115,7 +115,7 @@ def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:
 
 def print_exception(failing: FailingRun, save: Path | None) -> int:
     """Report a handler's exception with the run that leads to it, and return the exit status."""
-    from playground.session_search.save_run import save_failing_run
+    from playground.search.save_run import save_failing_run
 
     status = error(str(failing), 2)
     with redirect_stdout(sys.stderr):

@@ -21,7 +21,7 @@ from playground.values import Map
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from playground.simulation.simulate import Outcome, Policy
+    from playground.session.simulate import Outcome, Policy
 
 SCHEDULES: tuple[Policy, ...] = ("fifo", "live", "random", "rounds")
 
@@ -101,8 +101,8 @@ def command(
     from playground.catalog.catalog import load
     from playground.cli.simulate_text import print_summaries
     from playground.session.schedule import Odds
-    from playground.simulation.simulate import Plan, simulate
-    from playground.simulation.vary import variations
+    from playground.session.simulate import Plan, simulate
+    from playground.session.simulate_setups import variations
 
     for name, odd in (("loss", loss), ("duplicate", duplicate)):
         if not 0 <= odd <= 1:  # also rejects nan

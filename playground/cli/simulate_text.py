@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from playground.cli.out import costs, say, table
 from playground.core.crash_bounds import budgets
 from playground.protocol.measures import Number
-from playground.simulation.simulate import BrokenInRun, Plan, Summary
-from playground.simulation.spread import histogram, spread
+from playground.session.simulate import BrokenInRun, Plan, Summary
+from playground.session.statistics import histogram, spread
 from playground.text.english import listed
 from playground.text.property_names import full_title
 

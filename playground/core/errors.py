@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.protocol import Event, Pid
+from playground.protocol import Event, Pid, Role
 from playground.protocol.containment import location
 from playground.values import Record
 
@@ -54,6 +54,16 @@ class MeasureFailed(CannotStep):
 
     def __init__(self, name: str, cause: Exception) -> None:
         super().__init__(f"the measure {name} failed: {_describe(cause)}{_where(cause)}")
+
+
+def nondeterminism_message(pid: Pid, role: Role, event: Event | None) -> str:
+    """Return the error message for a nondeterministic handler."""
+    name = role.handlers.get(type(event), "recover") if event is not None else "recover"
+    on = f" on {event!r}" if event is not None else ""
+    return (
+        f"{type(role).__name__}.{name} is not deterministic: run twice{on} at {pid} in the same "
+        "state, it gave different results"
+    )
 
 
 def _describe(cause: BaseException) -> str:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core.choices import undecided
+from playground.core.client_programs import after_crash
 from playground.core.clocks import Time
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
-from playground.core.programs import after_crash
 from playground.core.world import World, WorldView
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.roles import forgotten

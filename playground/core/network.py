@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from playground.core.errors import NotEnabled
-from playground.persistent import PersistentMap
+from playground.core.persistent import PersistentMap
 from playground.protocol import Message, Pid
 from playground.protocol.events import Path, dotted
 from playground.values import Instant, Record

@@ -29,6 +29,7 @@ from playground.core.actions import (
 from playground.core.adversary import as_forged, corrupted
 from playground.core.capacity import require_capacity
 from playground.core.choices import ONE_AT_A_TIME, chosen, pending_at, require_decided
+from playground.core.client_programs import answered, asked
 from playground.core.clocks import PERFECT, Time
 from playground.core.errors import Discarded, HandlerFailed, NotEnabled
 from playground.core.faults import (
@@ -45,7 +46,6 @@ from playground.core.faults import (
 from playground.core.handling import handled
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
-from playground.core.programs import answered, asked
 from playground.core.world import Rules, World, WorldView
 from playground.protocol import (
     Choice,

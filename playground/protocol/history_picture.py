@@ -7,8 +7,8 @@ from collections.abc import Callable, Container, Sequence
 from dataclasses import replace
 from itertools import pairwise
 
-from playground.histories.history import UNKNOWN, History, Operation, format_value
-from playground.histories.linear import LinearizabilityResult
+from playground.protocol.consistency.history import UNKNOWN, History, Operation, format_value
+from playground.protocol.consistency.linear import LinearizabilityResult
 from playground.protocol.pictures import Bar, Cell, Mark, Timeline
 
 Judge = Callable[[History], LinearizabilityResult]

@@ -21,9 +21,9 @@ from collections.abc import Callable, Container, Iterable
 from functools import lru_cache
 from typing import Any
 
-from playground.histories import causality, history, orders, registers
-from playground.histories.history import CheckResult, History
-from playground.histories.objects import Register
+from playground.protocol.consistency import causality, history, orders, registers
+from playground.protocol.consistency.history import CheckResult, History
+from playground.protocol.consistency.objects import Register
 from playground.protocol.display import label_as
 from playground.protocol.events import Crashed, Decision, Event, Input, Pid
 from playground.protocol.history_picture import over_time

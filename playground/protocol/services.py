@@ -1,6 +1,6 @@
 """Replicated services: an object that clients use as if there were a single copy.
 
-The object is any type with a sequential specification in `playground.histories`. A client calls an
+The object is any type with a sequential specification in `consistency`. A client calls an
 operation by name, such as `add` with 1, and runs one operation at a time. If it starts another or
 crashes, it abandons the pending one, whose outcome is then unknown.
 
@@ -18,12 +18,12 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any, ClassVar, Literal
 
-from playground.histories import history, orders
-from playground.histories.containers import Counter, FifoQueue
-from playground.histories.errors import BadHistory
-from playground.histories.history import UNKNOWN, History
-from playground.histories.linear import linearizable as check_linearizable
-from playground.histories.objects import CasRegister, OwnedMutex, Sequential
+from playground.protocol.consistency import history, orders
+from playground.protocol.consistency.containers import Counter, FifoQueue
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.history import UNKNOWN, History
+from playground.protocol.consistency.linear import linearizable as check_linearizable
+from playground.protocol.consistency.objects import CasRegister, OwnedMutex, Sequential
 from playground.protocol.display import describe, label_as
 from playground.protocol.events import Decision, Event, Input, Output, Pid
 from playground.protocol.history_picture import over_time

@@ -1,1 +1,1 @@
-"""A run of a protocol: its state, history, schedules and verdicts."""
+"""A run of a protocol: its state, undo history, schedules, verdicts, playback and journal."""

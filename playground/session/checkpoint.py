@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 from playground.core import Envelope
 from playground.core.network import Bag, Fifo, Network
-from playground.persistent import PersistentMap
+from playground.core.persistent import PersistentMap
 from playground.session.state import InFlightMessage, State
 from playground.values import Record, replace
 

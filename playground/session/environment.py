@@ -6,8 +6,8 @@ from collections.abc import Generator, Sequence
 
 from playground import protocol
 from playground.core import Ask, Elapse, Fire, Tick, World
+from playground.core.perfect_detector import corrections
 from playground.protocol.detector import Oracle
-from playground.search.liveness.perfect_detector import corrections
 from playground.session.history import History
 from playground.session.transitions import MessageAction, SessionAction
 

@@ -17,9 +17,9 @@ from msgspec.structs import astuple
 from playground.core import Envelope
 from playground.core.monitor import Change, Monitor, changed_observations
 from playground.core.network import Bag
+from playground.core.persistent import PersistentMap
 from playground.core.step import observe
 from playground.core.world import WorldView, in_flight_indices
-from playground.persistent import PersistentMap
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.events import Effect, Emit, Send, Write
 from playground.protocol.observations import NodeStep

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core import Action, Ask, Recover
-from playground.persistent import PersistentMap
+from playground.core.persistent import PersistentMap
 from playground.protocol import Input, Instant, Pid, Timer
 from playground.protocol.detector import Appoint, Oracle
 from playground.protocol.events import CancelTimer, SetTimer

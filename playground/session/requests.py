@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from playground.persistent import PersistentMap
+from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Input, Output, Pid
 from playground.protocol.replies import ReplyRule, expects_reply, is_one_at_a_time, reply_rule
 from playground.values import Record, replace

@@ -11,11 +11,11 @@ from playground.core import Ask as AskNode
 from playground.core import Corrupt, Envelope, Fire, Forge, Heal, SetClock, World
 from playground.core import Cut as CutLinks
 from playground.core.network import Link
+from playground.core.perfect_detector import beliefs
 from playground.protocol import Choice, Event, Input, Message, Pid, Role, Timer
 from playground.protocol.detector import Oracle
 from playground.protocol.events import Path, dotted
 from playground.protocol.roles import layer_at, place_of
-from playground.search.liveness.perfect_detector import beliefs
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import EditInFlight
 from playground.text import commands as c

@@ -24,9 +24,9 @@ from playground.core import (
     World,
 )
 from playground.core.monitor import Monitor
+from playground.core.perfect_detector import corrections
 from playground.core.step import started
 from playground.protocol import Map, Model, Property
-from playground.search.liveness.perfect_detector import corrections
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record

@@ -1,7 +1,263 @@
-"""A compatibility alias of `playground.testing`, for tests that older versions generated."""
+"""Seeded runs of a protocol, with their costs and verdicts."""
 
-from playground.simulation.simulate import Outcome as Outcome
-from playground.simulation.simulate import Plan as Plan
-from playground.simulation.simulate import Summary as Summary
-from playground.simulation.simulate import run as run
-from playground.simulation.simulate import simulate as simulate
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Literal, NamedTuple
+
+from playground.catalog.catalog import ProtocolFile
+from playground.core import CannotStep
+from playground.core.monitor import measured
+from playground.protocol import Decision, Map
+from playground.protocol.measures import Number
+from playground.session.events import typed
+from playground.session.live import LiveSchedule
+from playground.session.playback.save import script
+from playground.session.schedule import (
+    FairSchedule,
+    FaultSource,
+    FaultySchedule,
+    Odds,
+    RandomSchedule,
+    Schedule,
+)
+from playground.session.session import Session
+from playground.session.state import BrokenProperty, State, cost
+from playground.session.statistics import spread, spreads
+from playground.session.verdicts import Blame, Word, blame
+from playground.text import commands as c
+from playground.text.errors import BadInput, unknown
+from playground.text.native import native
+from playground.text.notation import name_text
+
+Policy = Literal["fifo", "live", "random", "rounds"]
+
+STEPS = 200
+"""The maximum number of random steps in a run, after which it continues fairly to its end."""
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The configuration shared by all runs of a simulation.
+
+    asks    inputs such as "p1 Propose value=A"; by default the protocol's workload
+    policy  "fifo" delivers the oldest message, and "random" any; "rounds" delivers everything in
+            flight once per round, which is the same as "fifo"; "live" runs like a real cluster
+    """
+
+    protocol: ProtocolFile
+    setup: Mapping[str, Any] = Map()
+    asks: Sequence[str] = ()
+    policy: Policy = "fifo"
+    odds: Odds = Odds()
+
+    @property
+    def random(self) -> bool:
+        """Whether the schedule or the faults are random."""
+        odds = self.odds
+        return self.policy == "random" or bool(odds.loss or odds.duplicate or odds.crashes)
+
+
+class BrokenInRun(NamedTuple):
+    """A violation of a property in one run.
+
+    outside  all assumptions that the run had violated by then
+    trace    the lines of the notation that lead to the violation
+    """
+
+    seed: int
+    property: str
+    why: str
+    blame: Blame
+    outside: list[str]
+    trace: list[str]
+
+
+class Outcome(NamedTuple):
+    """The result of one run. `measures` holds all values of each measure."""
+
+    seed: int
+    verdicts: dict[str, Word]
+    cost: dict[str, Any]
+    violations: list[BrokenInRun]
+    measures: Mapping[str, tuple[Number, ...]] = Map()
+
+
+@dataclass(frozen=True)
+class Summary:
+    """The results of all runs of a simulation."""
+
+    seed: int
+    outcomes: list[Outcome]
+    labels: Mapping[str, str] = Map()  # by property name
+
+    @property
+    def violations(self) -> list[BrokenInRun]:
+        return [v for outcome in self.outcomes for v in outcome.violations]
+
+    @property
+    def bug(self) -> bool:
+        """Whether a property was violated although its assumptions held."""
+        return any(v.blame.bug for v in self.violations)
+
+    def verdicts(self) -> dict[str, dict[str, int]]:
+        """Count the runs with each verdict, by property."""
+        names = self.outcomes[0].verdicts
+        return {
+            n: dict(sorted(Counter(o.verdicts[n] for o in self.outcomes).items())) for n in names
+        }
+
+    def cost(self) -> dict[str, Any]:
+        """Return the cost of a single run, or the minimum, median and maximum of several."""
+        costs = [outcome.cost for outcome in self.outcomes]
+        found: dict[str, Any] = costs[0] if len(costs) == 1 else spreads(costs)
+        return found
+
+    def measures(self) -> dict[str, dict[str, Number] | None]:
+        """Return each measure's minimum, median and maximum, or None if it has no values."""
+        return {name: spread(self.numbers(name)) for name in self.outcomes[0].measures}
+
+    def numbers(self, name: str) -> list[Number]:
+        """Return all values of a measure or cost, such as messages. Raises BadInput if unknown."""
+        if name in self.outcomes[0].measures:
+            return [n for outcome in self.outcomes for n in outcome.measures[name]]
+        counts = [_counts(outcome.cost) for outcome in self.outcomes]
+        known = dict.fromkeys(kind for each in counts for kind in each)
+        if name not in known:
+            raise BadInput(unknown("measure", name, [*self.outcomes[0].measures, *known]))
+        return [each.get(name, 0) for each in counts]
+
+    def report(self, histograms: Iterable[str] = ()) -> dict[str, Any]:
+        """Return the output of `playground simulate --json`, with histograms of these measures."""
+        more = {"measures": native(self.measures())} if self.outcomes[0].measures else {}
+        counts = {name: sorted(Counter(self.numbers(name)).items()) for name in histograms}
+        more |= {"histograms": native(counts)} if counts else {}
+        return {
+            "runs": len(self.outcomes),
+            "seed": self.seed,
+            "verdicts": self.verdicts(),
+            "cost": self.cost(),
+            "violations": [
+                {
+                    "seed": v.seed,
+                    "property": v.property,
+                    "label": self.labels.get(v.property, ""),
+                    "outside": v.outside,
+                    "trace": v.trace,
+                }
+                for v in self.violations
+            ],
+            **more,
+        }
+
+
+def simulate(
+    plan: Plan, runs: int = 1, seed: int = 0, on_outcome: Callable[[Outcome], None] = lambda _: None
+) -> Summary:
+    """Run a plan `runs` times with consecutive seeds, reporting each outcome. Raises BadInput."""
+    outcomes = []
+    for i in range(runs):
+        outcomes.append(run(plan, seed + i))
+        on_outcome(outcomes[-1])
+    return Summary(seed, outcomes, Map({p.name: p.label for p in plan.protocol.properties}))
+
+
+def run(plan: Plan, seed: int = 0) -> Outcome:
+    """Submit the inputs, run the schedule with random faults, and finish fairly."""
+    session = Session(plan.protocol, plan.setup)
+    session.seed = seed
+    for line in [f"ask {a}" for a in plan.asks] or workload(session):
+        session.say(line)
+    try:
+        if plan.random:
+            session.run(_Enough(session, _schedule(plan, seed)), STEPS)
+        if plan.policy == "live":
+            session.settle()
+        else:
+            session.do(c.FinishCommand())
+    except (BadInput, CannotStep) as error:
+        raise BadInput(
+            f"in the run with seed {seed}, at step {session.state.step + 1}: {error}"
+        ) from error
+    broken = session.state.broken
+    return Outcome(
+        seed,
+        session.verdicts(),
+        cost(session.state),
+        [_violation(session, seed, b) for b in broken],
+        _time(session)
+        | {name: measured(m, session.world) for name, m in session.protocol.measures.items()},
+    )
+
+
+def _time(session: Session) -> dict[str, tuple[Number, ...]]:
+    """Return the time of the last node's decision, in models with clocks."""
+    decides = any(issubclass(kind, Decision) for kind in session.protocol.events.values())
+    if session.world.time is None or not decides:
+        return {}
+    steps = [decision.step for decision in session.state.decisions.values()]
+    last = session.history.at(max(steps)).world.time if steps else None
+    return {"time": (last.now,) if last else ()}
+
+
+def workload(session: Session) -> list[str]:
+    """Return the protocol's workload as lines of the notation."""
+    lines = []
+    for pid, *inputs in session.protocol.workload(session.nodes):
+        lines.append(f"ask {name_text(pid)} {' then '.join(map(typed, inputs))}")
+    return lines
+
+
+class _Enough:
+    """Runs a schedule until all goals are reached, and then for as many steps again, because late
+    messages may still cause a violation.
+    """
+
+    def __init__(self, session: Session, schedule: Schedule) -> None:
+        self._schedule = schedule
+        self._goals = {p.name for p in session.properties if p.kind == "eventually"}
+        self._left: int | None = None
+
+    def next(self, state: State) -> Any:
+        if self._left is None and self._goals and self._goals <= set(state.goals):
+            self._left = state.step
+        if self._left is not None:
+            self._left -= 1
+            if self._left < 0:
+                return None
+        return self._schedule.next(state)
+
+
+def _schedule(plan: Plan, seed: int) -> Schedule:
+    if plan.policy == "random":
+        return RandomSchedule(seed, plan.odds)
+    if plan.policy == "live":
+        return FaultySchedule(
+            LiveSchedule(plan.protocol.properties, seed), FaultSource(seed, plan.odds)
+        )
+    return FaultySchedule(FairSchedule(seed), FaultSource(seed, plan.odds))
+
+
+def _violation(session: Session, seed: int, broken: BrokenProperty) -> BrokenInRun:
+    p = session.protocol.property(broken.property)
+    state = session.state
+    outside = [o.breach.what for o in state.outside if o.step <= broken.step]
+    session.history.go(broken.step)
+    trace = script(session)
+    session.history.go(state.step)
+    return BrokenInRun(
+        seed=seed,
+        property=p.name,
+        why=broken.why,
+        blame=blame(state, p, broken),
+        outside=list(dict.fromkeys(outside)),
+        trace=trace,
+    )
+
+
+def _counts(cost: Mapping[str, Any]) -> dict[str, int]:
+    """Return a run's costs under their user-facing names, and its message counts by kind."""
+    spent = {"messages": "total", "delays": "delays", "disk_writes": "stable_writes"}
+    return {**{name: cost[key] for name, key in spent.items()}, **cost["messages"]}

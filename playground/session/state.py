@@ -12,7 +12,7 @@ from typing import Any
 
 from playground.core import Envelope, World
 from playground.core.assumptions import Breach
-from playground.persistent import PersistentMap
+from playground.core.persistent import PersistentMap
 from playground.protocol import Decision, Output, Pid, Timer
 from playground.session.nominal import NominalClock, Reports
 from playground.session.requests import Requests

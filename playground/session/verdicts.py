@@ -103,6 +103,23 @@ def verdicts(
     return words
 
 
+def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
+    """Return each property's verdict from this state alone, without simulating further steps.
+
+    A goal is therefore either reached or open, never blocked.
+    """
+    broken = {b.property for b in state.broken}
+    words: dict[str, Word] = {}
+    for p in properties:
+        if p.name in broken:
+            words[p.name] = "violated"
+        elif p.kind != "eventually":
+            words[p.name] = "holds"
+        else:
+            words[p.name] = "reached" if p.name in state.goals else "open"
+    return words
+
+
 def _reached_with_inputs(
     state: State, goals: tuple[Property, ...], requests: list[Ask]
 ) -> Incremental[set[str]]:

@@ -26,12 +26,12 @@ from playground.tui.widgets.lines import LOOKS
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
     from playground.catalog.course import CoursePlace
-    from playground.journal import journal, last_session
-    from playground.journal.journal import Resumed
-    from playground.lecture import place as lecture_place
+    from playground.session.journal import journal, last_session
+    from playground.session.journal.journal import Resumed
     from playground.session.long_run import LongTask
-    from playground.side_by_side import compare as lanes
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare import lanes
+    from playground.teaching.compare.lanes import SideBySide
+    from playground.teaching.lecture import place as lecture_place
     from playground.tui.dialogs import long_run_screen, pages, pick_screen
     from playground.tui.gestures import palette
     from playground.tui.gestures.restart_gestures import Restarted
@@ -46,10 +46,10 @@ if TYPE_CHECKING:
     from playground.tui.session import open_session
     from playground.tui.session.open_session import OpenSession
 else:
-    lanes = later("playground.side_by_side.compare")
-    journal = later("playground.journal.journal")
-    last_session = later("playground.journal.last_session")
-    lecture_place = later("playground.lecture.place")
+    lanes = later("playground.teaching.compare.lanes")
+    journal = later("playground.session.journal.journal")
+    last_session = later("playground.session.journal.last_session")
+    lecture_place = later("playground.teaching.lecture.place")
     compare = later("playground.tui.screens.compare")
     course_file = later("playground.catalog.course")
     course = later("playground.tui.screens.course")

@@ -17,7 +17,7 @@ from playground.tui.themes import themes
 
 if TYPE_CHECKING:
     from playground.catalog import course as course_file
-    from playground.journal.journal import Resumed
+    from playground.session.journal.journal import Resumed
     from playground.session.long_run import LongTask
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens import audience, course, notes

@@ -13,11 +13,11 @@ from playground.text.errors import BadInput
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
-    from playground.search.result import Progress
-    from playground.session_search import job
-    from playground.session_search.job import SearchTask, SearchUpdate
+    from playground.model_checker.result import Progress
+    from playground.tui import search_job
+    from playground.tui.search_job import SearchTask, SearchUpdate
 else:
-    job = later("playground.session_search.job")
+    search_job = later("playground.tui.search_job")
 
 GRACE = 2.0
 """Seconds that a process gets to exit before it is killed."""
@@ -61,7 +61,7 @@ class Worker:
         try:
             process = await self._started()
             assert process.stdin is not None and process.stdout is not None
-            process.stdin.write(job.framed(request))
+            process.stdin.write(search_job.framed(request))
             await process.stdin.drain()
             while True:
                 told = await _heard(process.stdout)
@@ -88,7 +88,7 @@ class Worker:
         process, kills = self._process, self._kills
         if process is None or process.returncode is not None:
             process = await asyncio.create_subprocess_exec(
-                *job.argv(),
+                *search_job.argv(),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.DEVNULL,
@@ -124,6 +124,6 @@ async def _end(process: asyncio.subprocess.Process) -> None:
 
 
 async def _heard(stream: asyncio.StreamReader) -> SearchUpdate:
-    head = await stream.readexactly(job.LENGTH.size)
-    told: SearchUpdate = pickle.loads(await stream.readexactly(*job.LENGTH.unpack(head)))
+    head = await stream.readexactly(search_job.LENGTH.size)
+    told: SearchUpdate = pickle.loads(await stream.readexactly(*search_job.LENGTH.unpack(head)))
     return told

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from playground.histories.history import Operation, format_operation
+from playground.protocol.consistency.history import Operation, format_operation
 
 COLUMNS = 48
 """The maximum width of the bars."""

@@ -9,7 +9,7 @@ from playground.core import Crash, Envelope, World
 from playground.core.assumptions import counted, tolerated_traitors
 from playground.core.clocks import Time
 from playground.protocol import Event as ProtocolEvent
-from playground.protocol import Model, Pid, Property, Role, Timer
+from playground.protocol import Model, Pid, Role, Timer
 from playground.protocol.crypto import unproved
 from playground.protocol.detector import LETTERS
 from playground.protocol.display import Pane, describe, pane_of
@@ -349,23 +349,6 @@ class PropertyRow(Record):
     def title(self) -> str:
         """The property's name in the literature, followed by the name that users type."""
         return full_title(self.name, self.label)
-
-
-def quick_words(state: State, properties: Iterable[Property]) -> dict[str, Word]:
-    """Return each property's verdict from this state alone, without simulating further steps.
-
-    A goal is therefore either reached or open, never blocked.
-    """
-    broken = {b.property for b in state.broken}
-    words: dict[str, Word] = {}
-    for p in properties:
-        if p.name in broken:
-            words[p.name] = "violated"
-        elif p.kind != "eventually":
-            words[p.name] = "holds"
-        else:
-            words[p.name] = "reached" if p.name in state.goals else "open"
-    return words
 
 
 def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]:

@@ -12,10 +12,10 @@ from typing import Any
 
 from playground import config
 from playground.catalog import catalog, comparisons, course, courses, scenario, scenarios
-from playground.grading.challenge import Task
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.grading.challenge import Task
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput
 

@@ -7,8 +7,8 @@ import pytest
 
 from playground.catalog import catalog, scenario
 from playground.cli import scaffold
-from playground.scripts.playback import Playback
-from playground.scripts.save import as_scenario
+from playground.session.playback.playback import Playback
+from playground.session.playback.save import as_scenario
 from playground.session.session import Session
 from playground.text.errors import BadInput
 

@@ -13,9 +13,9 @@ from playground.catalog.catalog import load
 from playground.catalog.course import load as load_course
 from playground.catalog.scenario import load as load_scenario
 from playground.cli.scaffold import echo
-from playground.explain.page import page
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.text.errors import BadInput
+from playground.views.explain.page import page
 
 ENTRIES = """
 [playground.protocols]

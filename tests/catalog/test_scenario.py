@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import dump, load, parse
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.text.errors import BadInput
 from playground.text.places import locate
 from tests.helpers import playback

@@ -42,6 +42,6 @@ def test_a_name_with_a_prefix_that_tla_reserves_gets_another(cli: Cli, echo: Pat
 
 
 def test_a_trace_that_gets_too_large_is_refused(cli: Cli, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("playground.exports.states.LARGEST", 1_000)
+    monkeypatch.setattr("playground.formats.export.states.LARGEST", 1_000)
     ran = cli("export", "px_duel", "--to", "itf")
     assert ran.status == 2 and "export a part with --until" in ran.err

@@ -6,7 +6,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.cli.export import FORMATS
-from playground.scripts.save import file_of
+from playground.session.playback.save import file_of
 from playground.text.writing import write_text
 
 SEARCH = ["search", "paxos", "--set", "bug=decide_on_accept", "--timers", "0"]

@@ -4,7 +4,7 @@ from runpy import run_path
 
 import pytest
 
-from playground.search.sampling import fuzzer
+from playground.fuzz.runs import fuzzer
 
 BUG = ("fuzz", "paxos", "--set", "bug=decide_on_accept")
 STALL = ("fuzz", "ring_lcr", "--set", "bug=passive", "--steps", "500")

@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load, parse
-from playground.grading.challenge import Grade, Task
+from playground.teaching.grading.challenge import Grade, Task
 from playground.text.errors import BadInput
 from tests.cli.conftest import Cli
 

@@ -11,9 +11,9 @@ import pytest
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load
-from playground.grading.rows import Row, as_csv
-from playground.grading.submissions import collect, student
-from playground.grading.worker import Limits, Worker
+from playground.teaching.grading.rows import Row, as_csv
+from playground.teaching.grading.submissions import collect, student
+from playground.teaching.grading.worker import Limits, Worker
 from playground.text.errors import BadInput
 from tests.cli.test_grade import BEGIN, WIN, solution
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.cli.lincheck import MODELS
-from playground.recordings.models import MODELS as READERS
+from playground.formats.jepsen.models import MODELS as READERS
 from tests.cli.conftest import Cli
 
 STALE = """\

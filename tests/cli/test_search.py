@@ -389,8 +389,8 @@ def test_it_starts_as_fast_as_a_list() -> None:
     """Slow imports are deferred until they are needed."""
     code = (
         "import sys; from playground.cli.run import run; run(['search', '--help']); "
-        "print(sorted({'textual', 'rich', 'numpy', 'distributed', 'playground.search.engine'}"
-        " & set(sys.modules)))"
+        "print(sorted({'textual', 'rich', 'numpy', 'distributed',"
+        " 'playground.model_checker.engine'} & set(sys.modules)))"
     )
     ran = subprocess.run(
         [sys.executable, "-c", code], cwd=ROOT, env=environment(), capture_output=True, text=True,

@@ -15,10 +15,10 @@ import pytest
 
 from playground.catalog.scenario import load as load_scenario
 from playground.config import load as load_config
-from playground.journal import journal
-from playground.scripts.playback import Playback
-from playground.scripts.save import as_scenario
-from playground.side_by_side.compare import SideBySide
+from playground.session.journal import journal
+from playground.session.playback.playback import Playback
+from playground.session.playback.save import as_scenario
+from playground.teaching.compare.lanes import SideBySide
 from playground.tui.keys.keymap import keymap
 from playground.tui.themes import themes, wanted
 from tests.cli.conftest import ROOT, process

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from playground.cli.run import run
-from playground.journal import journal
-from playground.session_search.save_run import is_saved_run
+from playground.search.save_run import is_saved_run
+from playground.session.journal import journal
 from tests.compatibility.test_version_0_1 import played
 
 HERE = Path(__file__).with_name("version_0_1_late")

@@ -14,8 +14,8 @@ from docs.generate import vocabulary
 from docs.generate.reference import CONDITIONS, HERE, PAGES, unexplained
 from playground import protocol
 from playground.catalog import comparisons, courses, scenarios
-from playground.scripts import conditions
-from playground.session_search import search_request
+from playground.search import request as search_request
+from playground.session.playback import conditions
 from playground.text.command_help import NOTATION, SCREEN
 from playground.text.grammar import parse
 from playground.tui.dialogs.pages import SIGNS

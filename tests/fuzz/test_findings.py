@@ -4,13 +4,13 @@ import pytest
 
 from benchmarks.planted import HELD_OUT, TUNING
 from playground.cli.new import SCAFFOLD
-from playground.session_search.failing_run import FailingRun
-from playground.session_search.fuzz import campaign
-from playground.session_search.fuzz.planning import Scope
-from playground.session_search.job import Searcher, SearchTask
-from playground.session_search.search_report import walk
-from playground.session_search.snapshot import SessionSnapshot
+from playground.fuzz import campaign
+from playground.fuzz.planning import Scope
+from playground.search.failing_run import FailingRun
+from playground.search.report import walk
+from playground.search.snapshot import SessionSnapshot
 from playground.testing import fuzz, load, replay
+from playground.tui.search_job import Searcher, SearchTask
 from tests.helpers import played
 
 

@@ -8,16 +8,16 @@ import pytest
 from playground.catalog.catalog import names
 from playground.core import perform
 from playground.core.assumptions import breaches
+from playground.fuzz.batches import fuzzer_for
+from playground.fuzz.planning import Scope
+from playground.fuzz.runs.adversary import Adversary
+from playground.fuzz.runs.fuzzer import PORTFOLIO
+from playground.fuzz.runs.strategies import Strategy
+from playground.fuzz.runs.traitors import corruptions
+from playground.model_checker.walks.runner import Run
+from playground.model_checker.walks.safety import Checker
+from playground.model_checker.walks.walk import walk
 from playground.search import Bounds, Faults
-from playground.search.sampling.adversary import Adversary
-from playground.search.sampling.checker import Checker
-from playground.search.sampling.fuzzer import PORTFOLIO
-from playground.search.sampling.run import Run
-from playground.search.sampling.strategies import Strategy
-from playground.search.sampling.traitors import corruptions
-from playground.search.walk import walk
-from playground.session_search.fuzz.batches import fuzzer_for
-from playground.session_search.fuzz.planning import Scope
 from tests.helpers import session
 
 ONE_OF_EACH_MODEL = (

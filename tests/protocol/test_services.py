@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from playground.histories.linear import linearizable
 from playground.protocol import Event, Map, Pid, services
+from playground.protocol.consistency.linear import linearizable
 from playground.protocol.services import OBJECTS, Call, Kind, Returned
 
 

@@ -21,7 +21,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import played, session
-from tests.search.plain import Faults, explore
+from tests.model_checker.plain import Faults, explore
 
 REGULAR, ATOMIC, MWMR = "registers/abd_regular", "registers/abd_atomic", "registers/abd_mwmr"
 ALL = (REGULAR, ATOMIC, MWMR)

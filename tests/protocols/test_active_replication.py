@@ -13,7 +13,7 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from tests.helpers import played
-from tests.search.plain import Faults, explore
+from tests.model_checker.plain import Faults, explore
 
 NAME = "available/active_replication_ca"
 

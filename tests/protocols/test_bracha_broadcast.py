@@ -10,14 +10,14 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Envelope, Forge
+from playground.model_checker.result import Result
 from playground.protocol.events import Message
-from playground.search.result import Result
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
 from protocols.byzantine.bracha_broadcast import Echo, Process, Ready, Send
 from tests.helpers import played, session

@@ -16,7 +16,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.broadcast._total_order import Member
 from tests.helpers import played
-from tests.search.plain import Faults, explore
+from tests.model_checker.plain import Faults, explore
 
 ASK = "ask p1 Broadcast m=a"
 

@@ -19,7 +19,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.available.causal_store import Move
 from tests.helpers import played, session
-from tests.search.plain import Faults, explore
+from tests.model_checker.plain import Faults, explore
 
 NAME = "available/causal_store"
 STORE = load(NAME)

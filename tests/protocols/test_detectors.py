@@ -33,7 +33,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import played, session
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 BEATING = ["heartbeat", "eventually_perfect", "omega", "fixed_timeout"]
 PERFECT = ["heartbeat", "ping_ack"]

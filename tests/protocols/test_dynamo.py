@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.model_checker.faults import Faults
 from playground.protocol import Map
 from playground.protocol.registers import Get, Put
 from playground.search import search
-from playground.search.faults import Faults
 from playground.session.schedule import Odds
-from playground.simulation.simulate import Plan, run, simulate
+from playground.session.simulate import Plan, run, simulate
 from protocols.available.dynamo import Answer, Node, Version, newest
 from tests.helpers import played
 

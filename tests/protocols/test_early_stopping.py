@@ -13,8 +13,8 @@ from playground.protocol.consensus import Propose, decisions
 from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.synchronous.early_stopping import Process
-from tests.adversaries import crash_runs, done, started
 from tests.helpers import played, session
+from tests.protocols.adversaries import crash_runs, done, started
 
 EARLY = load("synchronous/early_stopping")
 

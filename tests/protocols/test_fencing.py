@@ -21,7 +21,7 @@ from playground.session.state import cost
 from playground.text.errors import BadInput
 from protocols.leases.fencing import Store
 from tests.helpers import played, session
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 FENCING = load("leases/fencing")
 FIRST = ("deliver LeaseReq c1>g", "deliver LeaseGrant g>c1", "fire c1 Act")

@@ -12,8 +12,8 @@ from playground.core import Tick, World
 from playground.protocol.consensus import Decided, Propose
 from playground.session.state import cost
 from playground.text.errors import BadInput
-from tests.adversaries import crash_runs, done, started
 from tests.helpers import played, session
+from tests.protocols.adversaries import crash_runs, done, started
 
 FLOOD_SET = load("synchronous/flood_set")
 

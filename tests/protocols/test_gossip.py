@@ -8,7 +8,7 @@ from statistics import median
 import pytest
 
 from playground.catalog.catalog import load
-from playground.simulation.simulate import Plan, simulate
+from playground.session.simulate import Plan, simulate
 from tests.helpers import played, session
 
 GOSSIP = load("available/gossip")

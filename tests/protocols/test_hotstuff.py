@@ -8,11 +8,11 @@ from hypothesis import strategies as st
 
 from playground.catalog import scenarios
 from playground.catalog.scenario import load as load_scenario
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
 from protocols.byzantine.hotstuff import Orderer, Replica
 from tests.helpers import played, session

@@ -22,7 +22,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.leases.lease_service import Acquire, GiveUp
 from tests.helpers import played, session
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 LEASES = load("leases/lease_service")
 GRANT = ("ask h1 Acquire", "deliver LeaseReq h1>g", "deliver LeaseGrant g>h1")

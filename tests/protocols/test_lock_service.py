@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from playground.model_checker.result import Bounds
 from playground.protocol import Instant
 from playground.protocol.detector import Appoint
-from playground.search.result import Bounds
 from playground.session.state import cost
 from playground.testing import BadInput, Faults, search
 from protocols.coordination import lock_service as lk

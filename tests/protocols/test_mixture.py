@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from playground.catalog.catalog import load
+from playground.model_checker.faults import Faults
 from playground.search import search
-from playground.search.faults import Faults
 from playground.session.schedule import Odds
+from playground.session.simulate import Plan, simulate
 from playground.session.state import cost
-from playground.simulation.simulate import Plan, simulate
 from tests.helpers import played
 
 MIXTURE = load("available/mixture")

@@ -7,10 +7,10 @@ from itertools import combinations
 
 import pytest
 
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
 from playground.session.state import cost
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from protocols.coordination.maekawa_mutex import LINES
 from tests.helpers import played, session
 

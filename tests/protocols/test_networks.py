@@ -6,6 +6,8 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.core import Ask, HandlerFailed, NotEnabled, World, begin, step
+from playground.model_checker.engine import run
+from playground.model_checker.faults import Faults
 from playground.protocol import Map, Message, Model, Pid, Role, pids, upon
 from playground.protocol.graphs import (
     complete,
@@ -21,11 +23,9 @@ from playground.protocol.graphs import (
 )
 from playground.protocol.transports import Transmit
 from playground.search import search
-from playground.search.engine import run
-from playground.search.faults import Faults
-from playground.simulation.simulate import Plan, simulate
+from playground.session.simulate import Plan, simulate
 from tests.helpers import played
-from tests.search.plain import explore
+from tests.model_checker.plain import explore
 
 ROUTING, TOPOLOGY = load("substrate/routing"), load("substrate/topology")
 

@@ -22,8 +22,8 @@ from playground.session.transitions import EditInFlight
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.synchronous.om import Lieutenant, Order
-from tests.adversaries import delivered, done, lies, started
 from tests.helpers import played, session
+from tests.protocols.adversaries import delivered, done, lies, started
 
 OM = load("synchronous/om")
 VALUES: tuple[Value, ...] = get_args(Value)

@@ -18,7 +18,7 @@ from playground.core import Action, Ask, World, begin, step
 from playground.protocol import Message, Pid
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.detector import Appoint
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
@@ -26,7 +26,7 @@ from playground.text.errors import BadInput
 from protocols.consensus import synod_ofcons as synod
 from protocols.consensus.omega_consensus import Process
 from tests.helpers import played
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 PROTOCOL = load("consensus/omega_consensus")
 PROPERTIES = PROTOCOL.properties

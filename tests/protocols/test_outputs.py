@@ -9,7 +9,7 @@ from playground.protocol.election import Elected
 from playground.protocol.events import Emit
 from playground.protocol.exclusion import Entered, Left
 from playground.session.schedule import FairSchedule
-from tests.test_walks import asked
+from tests.protocols.test_walks import asked
 
 
 def reports(name, kind):

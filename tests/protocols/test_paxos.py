@@ -18,7 +18,7 @@ from playground.catalog.scenario import load as load_scenario
 from playground.core import Ask, World
 from playground.protocol import Instant, Map
 from playground.protocol.consensus import Propose
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
@@ -26,7 +26,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.consensus.paxos import NONE, Proposal, Proposer
 from tests.helpers import played, session
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 PAXOS = load("consensus/paxos")
 

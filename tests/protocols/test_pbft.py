@@ -8,14 +8,14 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Envelope, Forge, NotEnabled
+from playground.model_checker.result import Bounds, Result
 from playground.protocol import Map, Signed
-from playground.search.result import Bounds, Result
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from playground.text.errors import BadInput
 from playground.text.signatures import brief
 from protocols.byzantine.pbft import Operation, Prepare, PrePrepare, Replica, forgeries, named

@@ -13,14 +13,14 @@ from hypothesis import strategies as st
 from playground.catalog.catalog import load
 from playground.core import Corrupt, Edit, Tick, World
 from playground.protocol.byzantine import ATTACK, RETREAT
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
 from playground.session.state import cost
 from playground.session.transitions import EditInFlight
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from playground.values import replace
-from tests.adversaries import delivered, done, started
 from tests.helpers import played, session
+from tests.protocols.adversaries import delivered, done, started
 
 OM, SM = "synchronous/om", "synchronous/sm"
 REDUCTIONS = ["ic_from_bg", "c_from_ic", "c_from_bg", "bg_from_ic", "bg_from_c", "ic_from_c"]

@@ -17,7 +17,7 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from tests.helpers import played, session
-from tests.search.plain import Faults, explore
+from tests.model_checker.plain import Faults, explore
 
 NAME = "available/rowaa"
 ROWAA = load(NAME)

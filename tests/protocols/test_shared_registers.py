@@ -6,10 +6,10 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.core import Ask, begin
-from playground.core.programs import client
+from playground.core.client_programs import client
+from playground.model_checker.engine import run
+from playground.model_checker.faults import Faults
 from playground.protocol.registers import Read, Returned, Write
-from playground.search.engine import run
-from playground.search.faults import Faults
 from playground.session.schedule import Odds, RandomSchedule
 from tests.helpers import played, session
 

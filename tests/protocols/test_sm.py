@@ -22,8 +22,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.synchronous.sm import Lieutenant, Order
-from tests.adversaries import delivered, done, started, subsets
 from tests.helpers import played, session
+from tests.protocols.adversaries import delivered, done, started, subsets
 
 SM = load("synchronous/sm")
 VALUES: tuple[Value, ...] = get_args(Value)

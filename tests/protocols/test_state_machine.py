@@ -8,11 +8,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from playground.core.perfect_detector import beliefs
 from playground.protocol import Input
 from playground.protocol.detector import Appoint
 from playground.protocol.services import Call
 from playground.search import Faults, search
-from playground.search.liveness.perfect_detector import beliefs
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs

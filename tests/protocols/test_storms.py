@@ -13,11 +13,11 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Ask, Fire, NotEnabled, Recover
+from playground.core.client_programs import client
 from playground.core.enabled import next_inputs
-from playground.core.programs import client
+from playground.core.perfect_detector import beliefs
 from playground.protocol import Pid
-from playground.scripts.save import script
-from playground.search.liveness.perfect_detector import beliefs
+from playground.session.playback.save import script
 from playground.session.schedule import drawn, enabled_timers, when_idle, why_not
 from playground.session.session import Session
 from playground.session.transitions import CrashInStep, MessageAction, SessionAction, Verb

@@ -10,7 +10,7 @@ from playground.catalog import scenarios
 from playground.catalog.catalog import load
 from playground.catalog.scenario import Scenario
 from playground.catalog.scenario import load as load_scenario
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.verdicts import bugs

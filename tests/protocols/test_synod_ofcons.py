@@ -16,14 +16,14 @@ from playground.core import Action, Ask, Deliver, World, begin, step
 from playground.protocol import Message, Pid
 from playground.protocol.consensus import Decided, Propose
 from playground.protocol.events import Emit
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.transitions import MessageAction
 from protocols.consensus.synod_ofcons import Aborted, Decide, Literal, Process, model, setup
 from tests.helpers import played
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 PROTOCOL = load("consensus/synod_ofcons")
 PROPERTIES = PROTOCOL.properties

@@ -21,8 +21,8 @@ from protocols.impossibility.two_generals import (
     validity,
 )
 from tests.helpers import played, session
+from tests.model_checker.plain import Faults, explore
 from tests.protocols.chain import Run, chain_view
-from tests.search.plain import Faults, explore
 
 WISHES = (agreement, validity, nontriviality)
 OBSERVED: list[Observation[object]] = [*dict.fromkeys(o for p in WISHES for o in p.sees)]

@@ -21,7 +21,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.commit.two_phase_commit import Coordinator, Decision, Participant
 from tests.helpers import played, session
-from tests.search.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, Report, explore
 
 TPC = load("commit/two_phase_commit")
 SAFETY = [p for p in TPC.properties if p.kind != "eventually"]

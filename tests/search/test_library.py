@@ -10,16 +10,16 @@ import pytest
 from playground.catalog.catalog import load
 from playground.cli.scaffold import echo
 from playground.core import HandlerFailed, begin, step
+from playground.model_checker.errors import Raised, Stopped
+from playground.model_checker.exhaustive import breadth_first
 from playground.protocol import System, Verdict, always
 from playground.protocol.consensus import Propose
 from playground.search import Bounds, Faults, Progress, SearchError, search
-from playground.search.errors import Raised, Stopped
-from playground.search.exhaustive import breadth_first
 from protocols.consensus import omega_consensus, paxos
 from protocols.detectors import scripted
 from protocols.registers import abd_atomic
 from tests.cli.test_search_faults import RAISING
-from tests.search import models
+from tests.model_checker import models
 
 ANY = Faults()  # any timer may fire at any time
 

@@ -3,7 +3,7 @@
 import pytest
 
 from playground.catalog import catalog, scenario, scenarios
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
 
 

@@ -12,8 +12,8 @@ import pytest
 from playground.catalog.catalog import ProtocolFile, load, names
 from playground.core import HandlerFailed, begin
 from playground.core.capacity import Full
+from playground.core.client_programs import client
 from playground.core.monitor import Monitor
-from playground.core.programs import client
 from playground.protocol import (
     Message,
     Model,

@@ -3,11 +3,11 @@
 import pytest
 
 from playground.catalog.catalog import load, names
-from playground.scripts.save import script
+from playground.session.playback.save import script
 from playground.session.session import Session
+from playground.session.simulate import Plan, simulate, workload
 from playground.session.verdicts import bugs
 from playground.session.waiting import why_idle
-from playground.simulation.simulate import Plan, simulate, workload
 from tests.helpers import played, session
 
 RUN = "run live 250"

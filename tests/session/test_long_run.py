@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
-from playground.scripts.until import looking, until
 from playground.session.long_run import LongTask, run_in_parts
+from playground.session.playback.until import looking, until
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput

@@ -9,9 +9,9 @@ import pytest
 
 from playground.catalog.catalog import load, names
 from playground.core import Ask, Crash, World, begin, step
+from playground.core.client_programs import client
 from playground.core.errors import PropertyFailed
 from playground.core.monitor import Monitor
-from playground.core.programs import client
 from playground.core.step import perform
 from playground.protocol import (
     Input,

@@ -10,16 +10,16 @@ import pytest
 from playground.catalog.catalog import load
 from playground.catalog.scenario import parse
 from playground.protocol import Model, Signed
-from playground.scripts.playback import Playback
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
+from playground.search.report import answer
+from playground.search.request import pursue, read
+from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from playground.session.verdicts import bugs
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
-from playground.session_search.search_report import answer
-from playground.session_search.search_request import pursue, read
 from playground.text.errors import BadInput
 from playground.views.view import assumptions
 from protocols.byzantine.pbft import Prepare

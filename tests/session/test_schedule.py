@@ -12,9 +12,9 @@ import pytest
 
 from playground.catalog.catalog import names
 from playground.core import CannotStep, Crash, Cut, Fire, begin
+from playground.core.client_programs import client
 from playground.core.enabled import next_inputs
 from playground.core.monitor import Monitor
-from playground.core.programs import client
 from playground.protocol import Decision, Input, Message, Model, Pid, Role, upon
 from playground.session.history import History
 from playground.session.schedule import (

@@ -10,8 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.catalog.scenario import load
-from playground.scripts.playback import Playback
-from playground.scripts.save import saving
+from playground.session.playback.playback import Playback
+from playground.session.playback.save import saving
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
 from playground.text.errors import BadInput

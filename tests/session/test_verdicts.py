@@ -10,12 +10,12 @@ from playground.catalog.scenario import load
 from playground.catalog.scenarios import find
 from playground.protocol import Model
 from playground.protocol.model import TRUST, Assumption
-from playground.scripts.playback import Playback
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.session.verdicts import bugs
-from playground.session_search.find import find_violation
-from playground.session_search.search_inputs import asks
-from playground.session_search.search_options import SearchOptions
 from playground.views.view import explain_violation, property_rows
 from tests.helpers import playback, played, session
 

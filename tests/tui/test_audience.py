@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from playground.catalog import scenarios
-from playground.lecture import place as lecture_place
+from playground.teaching.lecture import place as lecture_place
 from playground.tui.app import Playground
 from playground.tui.screens.audience import Audience
 from tests.tui.driver import DUEL, Driver, on_screen, playing, starting
@@ -55,7 +55,8 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
 def test_a_lecture_ends_with_its_process() -> None:
     place = f"LecturePlace({str(scenarios.find(DUEL))!r}, 2)"
     program = (
-        f"from playground.lecture.place import *; publish({place}); print(flush=True); input()"
+        "from playground.teaching.lecture.place import *; "
+        f"publish({place}); print(flush=True); input()"
     )
     pipe = subprocess.PIPE
     with subprocess.Popen([sys.executable, "-c", program], stdin=pipe, stdout=pipe) as lecturer:

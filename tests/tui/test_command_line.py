@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textual.events import Paste
 
-from playground.journal.command_history import path, typed
+from playground.session.journal.command_history import path, typed
 from tests.tui.driver import on_screen, playing
 
 

@@ -8,9 +8,9 @@ from hypothesis import strategies as st
 from textual.events import Paste
 
 from playground.catalog import comparisons
-from playground.journal import journal
-from playground.journal.last_session import folder
-from playground.side_by_side.compare import SideBySide
+from playground.session.journal import journal
+from playground.session.journal.last_session import folder
+from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.keys.actions import COMPARE
 from playground.tui.screens.compare import Compare

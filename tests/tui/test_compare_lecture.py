@@ -8,8 +8,8 @@ import pytest
 
 from playground.catalog import courses, scenarios
 from playground.catalog.comparisons import find
-from playground.lecture.place import LecturePlace, publish
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.lecture.place import LecturePlace, publish
 from playground.tui.app import Playground
 from playground.tui.dialogs import long_run_screen
 from playground.tui.screens.audience import Audience

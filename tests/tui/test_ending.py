@@ -12,8 +12,8 @@ from time import sleep
 import pexpect
 import pytest
 
-from playground.journal import journal
-from playground.journal.last_session import left
+from playground.session.journal import journal
+from playground.session.journal.last_session import left
 
 RUN = """
 import sys

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from playground.cli import listing
-from playground.session_search.search_request import VERBS
+from playground.search.request import VERBS
 from playground.text.grammar import WORDS
 from playground.text.styled_text import plain
 from playground.tui.app import Playground, last_left, side_by_side

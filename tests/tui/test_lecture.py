@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import courses
-from playground.journal import journal
-from playground.journal.last_session import folder
-from playground.lecture import place as lecture_place
+from playground.session.journal import journal
+from playground.session.journal.last_session import folder
+from playground.teaching.lecture import place as lecture_place
 from playground.text.styled_text import line
 from playground.tui.screens.lecture import Lecture
 from playground.tui.session.pacing import LEAST

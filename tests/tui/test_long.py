@@ -12,9 +12,9 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.catalog.scenario import load as load_scenario
-from playground.journal import journal
-from playground.journal.last_session import left
-from playground.scripts.playback import Playback
+from playground.session.journal import journal
+from playground.session.journal.last_session import left
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
 from playground.text.styled_text import line
 from playground.tui.app import Playground

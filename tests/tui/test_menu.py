@@ -8,7 +8,7 @@ import pytest
 from textual.widgets import Input
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.journal.last_session import folder
+from playground.session.journal.last_session import folder
 from playground.tui.app import Playground
 from playground.tui.screens import menu_entries
 from playground.tui.screens.menu import EntryList

@@ -19,10 +19,10 @@ from textual.widgets import Input
 
 from playground.catalog import comparisons
 from playground.config import Config
-from playground.session_search.job import SearchTask, SearchUpdate, framed
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens import menu
+from playground.tui.search_job import SearchTask, SearchUpdate, framed
 from playground.tui.session.open_session import OpenSession
 from playground.tui.worker import Worker
 from tests.tui.driver import DUEL, Driver

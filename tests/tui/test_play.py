@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from playground.catalog import scenario
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.verdicts import Word
 from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.keys.actions import PLAY

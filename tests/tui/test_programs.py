@@ -8,8 +8,8 @@ from collections.abc import Iterator
 import pytest
 
 from playground import consent
-from playground.programs import history
-from tests.programs.conftest import EXAMPLES, counts
+from playground.maelstrom import reactions
+from tests.maelstrom.conftest import EXAMPLES, counts
 from tests.tui.driver import on_screen, playing
 
 pytestmark = pytest.mark.skipif(os.name != "posix", reason="programs need Linux or macOS")
@@ -21,7 +21,7 @@ BUGGY = f"node:broadcast:{EXAMPLES / 'broadcast_no_retry.py'}"
 def allowed() -> Iterator[None]:
     with consent.policy(everything=True):
         yield
-    history.stop_all()
+    reactions.stop_all()
 
 
 @on_screen

@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog.modules import reloading
 from playground.cli import scaffold
-from playground.journal.reload import moves_of, reload
+from playground.session.journal.reload import moves_of, reload
 from playground.tui.app import last_left
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from playground.catalog.catalog import load
-from playground.journal import journal
-from playground.journal.journal import Journal, resuming
-from playground.journal.last_session import LastSession
-from playground.journal.last_session import left as last_left
+from playground.session.journal import journal
+from playground.session.journal.journal import Journal, resuming
+from playground.session.journal.last_session import LastSession
+from playground.session.journal.last_session import left as last_left
 from playground.session.session import Session
 from playground.tui.app import Playground
 from tests.tui.driver import Driver, on_screen, starting

@@ -1,8 +1,8 @@
 """A saved scenario has one step for each user command."""
 
 from playground.catalog.scenario import load
-from playground.journal import journal
-from playground.scripts.playback import Playback
+from playground.session.journal import journal
+from playground.session.playback.playback import Playback
 from tests.tui.driver import on_screen, playing
 
 

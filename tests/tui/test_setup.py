@@ -4,9 +4,9 @@ import pytest
 
 from playground.catalog import catalog, scenario, scenarios
 from playground.cli.opening import open_screen
-from playground.forms.setup_form import read_setup, setup_form
 from playground.text.errors import BadInput
 from playground.tui.app import Playground, last_left
+from playground.tui.forms.setup_form import read_setup, setup_form
 from playground.tui.session.open_session import OpenSession
 from tests.tui.driver import on_screen, playing, starting
 

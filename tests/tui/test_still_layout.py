@@ -6,7 +6,7 @@ import pytest
 from textual.geometry import Region
 
 from playground.catalog import comparisons, scenarios
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
 from playground.tui.app import Playground
 from playground.tui.screens.play_plan import LayoutChoices, Needs, compact_plan, full_plan
 from tests.tui.driver import on_screen, playing, starting

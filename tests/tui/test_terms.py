@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from playground.journal.last_session import left
+from playground.session.journal.last_session import left
 from playground.text.styled_text import line, plain, word_at
 from playground.text.terms import linked, links
 from playground.tui.app import Playground

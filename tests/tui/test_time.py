@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from playground.journal import journal
-from playground.journal.last_session import left
+from playground.session.journal import journal
+from playground.session.journal.last_session import left
 from tests.tui.driver import on_screen, playing
 
 

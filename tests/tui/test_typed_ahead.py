@@ -9,8 +9,8 @@ from textual import events
 from textual.keys import _character_to_key
 from textual.widgets import Input, Static
 
-from playground.journal import journal
-from playground.journal.last_session import left
+from playground.session.journal import journal
+from playground.session.journal.last_session import left
 from playground.tui import typed_ahead
 from playground.tui.app import Playground
 from playground.tui.widgets.queue import Queue

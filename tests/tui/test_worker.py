@@ -8,7 +8,7 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.session.session import Session
-from playground.session_search.job import SearchTask, SessionSnapshot
+from playground.tui.search_job import SearchTask, SessionSnapshot
 from playground.tui.worker import Lost, Worker
 from tests.tui.driver import on_screen
 

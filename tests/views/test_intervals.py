@@ -5,9 +5,9 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from playground.histories.history import History
+from playground.protocol.consistency.history import History
 from playground.views.intervals import COLUMNS, drawn, relevant
-from tests.histories.histories import REGISTER, history, small
+from tests.protocol.consistency.histories import REGISTER, history, small
 
 
 def position(at: int) -> int:

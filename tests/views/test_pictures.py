@@ -7,11 +7,11 @@ import json
 import pytest
 
 from playground.catalog import protocol_index, scenario, scenarios
-from playground.exports.drawing import as_svg, as_text
+from playground.formats.export.drawing import as_svg, as_text
 from playground.protocol.pictures import Bar, Cell, Table, Timeline
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.session import Session
-from playground.simulation.simulate import workload
+from playground.session.simulate import workload
 from playground.text.styled_text import length, plain
 from playground.views.picture_export import as_json, captioned
 from playground.views.pictures import drawings, drawn, fitted, stacked

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from playground.forms.search_form import search_form, search_preview
 from playground.text.property_names import full_title
 from playground.text.styled_text import plain
 from playground.tui.dialogs.pages import verdict_page
+from playground.tui.forms.search_form import search_form, search_preview
 from playground.tui.widgets.bars import PropertyBar
 from playground.values import replace
 from playground.views.view import PropertyRow

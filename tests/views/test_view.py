@@ -4,16 +4,17 @@ from contextlib import suppress
 
 from playground.catalog import scenario, scenarios
 from playground.catalog.catalog import load
-from playground.forms import fault_forms
-from playground.forms.suggest import completions, possible
-from playground.scripts.playback import Playback
-from playground.scripts.until import until
+from playground.search import request as search_request
+from playground.search.request import VERBS
+from playground.session.playback.playback import Playback
+from playground.session.playback.until import until
 from playground.session.session import Session
-from playground.session_search import search_request
-from playground.session_search.search_request import VERBS
+from playground.session.verdicts import quick_words
 from playground.text.errors import BadInput
 from playground.text.grammar import parse
 from playground.text.styled_text import plain
+from playground.tui.forms import fault_forms
+from playground.tui.forms.suggest import completions, possible
 from playground.views.canvas import Lanes
 from playground.views.diagram import StepLog, diagram_line
 from playground.views.preview import arrivals, preview, preview_lines
@@ -24,7 +25,6 @@ from playground.views.view import (
     node_view,
     property_rows,
     queue_row,
-    quick_words,
 )
 from tests.helpers import played
 

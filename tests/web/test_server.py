@@ -16,7 +16,7 @@ import pytest
 
 from playground.cli.run import run
 from playground.config import config_path
-from playground.journal import last_session
+from playground.session.journal import last_session
 from playground.text.errors import BadInput
 from playground.web.server import child
 from playground.web.server.access import Address

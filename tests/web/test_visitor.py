@@ -14,7 +14,7 @@ from playground import consent
 from playground.catalog import modules, scenarios
 from playground.cli.run import run
 from playground.config import Config
-from playground.scripts.save import as_scenario, script
+from playground.session.playback.save import as_scenario, script
 from playground.session.session import Session
 from playground.text.errors import BadInput
 from playground.tui import host as hosts

@@ -13,10 +13,10 @@ from textual.content import Content
 from textual.widget import Widget
 from textual.widgets import Input, Static
 
-from playground.forms.form import Form, FormField, Unfinished
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, visible
 from playground.tui.dialogs.modal import Modal
+from playground.tui.forms.form import Form, FormField, Unfinished
 from playground.tui.widgets.bars import Buttons, Hints
 from playground.tui.widgets.lines import Lines
 from playground.tui.widgets.picks import Dial, Picks

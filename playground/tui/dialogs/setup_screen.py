@@ -7,9 +7,9 @@ from functools import partial
 from typing import Any
 
 from playground.catalog.catalog import ProtocolFile
-from playground.forms.setup_form import setup_form, setup_preview
 from playground.text.styled_text import line
 from playground.tui.dialogs.form_screen import FormScreen, Submit
+from playground.tui.forms.setup_form import setup_form, setup_preview
 
 
 def setup_screen(

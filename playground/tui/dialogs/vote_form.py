@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 
 from playground.catalog.scenario import Question
-from playground.forms.form import Form, Values, free
 from playground.text.errors import BadInput
 from playground.text.styled_text import plain, prose
+from playground.tui.forms.form import Form, Values, free
 
 
 def form(question: Question, votes: Counter[int]) -> Form:

@@ -16,16 +16,16 @@ from textual.suggester import Suggester
 from textual.widget import Widget
 from textual.widgets import Input, Static
 
-from playground.journal.command_history import keep, typed
+from playground.session.journal.command_history import keep, typed
 from playground.session.session import Session
 from playground.text.styled_text import Cell, Line, clip_line, visible
 from playground.tui.lazy import later
 from playground.tui.widgets.bars import Buttons
 
 if TYPE_CHECKING:
-    from playground.forms import suggest
+    from playground.tui.forms import suggest
 else:
-    suggest = later("playground.forms.suggest")
+    suggest = later("playground.tui.forms.suggest")
 
 
 Find = Callable[[str], Iterator[str]]

@@ -19,19 +19,19 @@ from playground.tui.widgets.prose import Log
 from playground.tui.widgets.queue import Queue
 
 if TYPE_CHECKING:
-    from playground.forms import suggest
-    from playground.scripts import until
+    from playground.search import request as search_request
     from playground.session import long_run
     from playground.session.long_run import LongTask
-    from playground.session_search import search_request
+    from playground.session.playback import until
     from playground.tui.dialogs import long_run_screen
+    from playground.tui.forms import suggest
     from playground.tui.gestures.saving import Saving
     from playground.tui.screens.play import Play
 else:
-    search_request = later("playground.session_search.search_request")
-    until = later("playground.scripts.until")
+    search_request = later("playground.search.request")
+    until = later("playground.session.playback.until")
     long_run = later("playground.session.long_run")
-    suggest = later("playground.forms.suggest")
+    suggest = later("playground.tui.forms.suggest")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
 
 

@@ -14,10 +14,10 @@ from playground.tui.keys.actions import PLAY
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
-    from playground.forms.form import Maker
     from playground.tui.dialogs import form_screen, pages, pick_screen
     from playground.tui.dialogs.form_screen import Looking
     from playground.tui.dialogs.pick_screen import Item
+    from playground.tui.forms.form import Maker
     from playground.tui.screens.play import Play
 else:
     form_screen = later("playground.tui.dialogs.form_screen")

@@ -13,13 +13,13 @@ from playground.views.partitions import CUT_OFF
 from playground.views.view import node_view
 
 if TYPE_CHECKING:
-    from playground.forms import console
-    from playground.forms import fault_forms as faults
-    from playground.forms import message_forms as messages
+    from playground.tui.forms import console
+    from playground.tui.forms import fault_forms as faults
+    from playground.tui.forms import message_forms as messages
 else:
-    console = later("playground.forms.console")
-    faults = later("playground.forms.fault_forms")
-    messages = later("playground.forms.message_forms")
+    console = later("playground.tui.forms.console")
+    faults = later("playground.tui.forms.fault_forms")
+    messages = later("playground.tui.forms.message_forms")
 
 
 class FaultGestures(Part):

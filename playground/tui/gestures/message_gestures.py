@@ -16,12 +16,12 @@ from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.preview import arrivals, preview_lines
 
 if TYPE_CHECKING:
-    from playground.forms import message_forms as messages
-    from playground.forms.form import Form
+    from playground.tui.forms import message_forms as messages
+    from playground.tui.forms.form import Form
     from playground.tui.gestures import command_line as entry
 else:
     entry = later("playground.tui.gestures.command_line")
-    messages = later("playground.forms.message_forms")
+    messages = later("playground.tui.forms.message_forms")
 
 
 class MessageGestures(Part):

@@ -16,10 +16,10 @@ from playground.tui.keys.actions import COMPARE, COURSE, LECTURE, PLAY, offered
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
-    from playground.forms import suggest
+    from playground.tui.forms import suggest
     from playground.tui.screens import play, presenter
 else:
-    suggest = later("playground.forms.suggest")
+    suggest = later("playground.tui.forms.suggest")
     play = later("playground.tui.screens.play")
     presenter = later("playground.tui.screens.presenter")
 

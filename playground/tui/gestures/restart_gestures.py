@@ -14,10 +14,10 @@ from playground.tui.lazy import later
 from playground.tui.session.open_session import OpenSession
 
 if TYPE_CHECKING:
-    from playground.journal import reload
+    from playground.session.journal import reload
     from playground.tui.dialogs import pick_screen, setup_screen
 else:
-    reload = later("playground.journal.reload")
+    reload = later("playground.session.journal.reload")
     pick_screen = later("playground.tui.dialogs.pick_screen")
     setup_screen = later("playground.tui.dialogs.setup_screen")
 

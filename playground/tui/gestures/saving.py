@@ -9,8 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from playground.catalog import scenario
-from playground.forms.form import Form, free
-from playground.scripts.save import file_of
+from playground.session.playback.save import file_of
 from playground.text.encodings import text_or_nothing
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line, visible
@@ -18,6 +17,7 @@ from playground.text.writing import has_content
 from playground.tui import host
 from playground.tui.dialogs.form_screen import FormScreen
 from playground.tui.dialogs.pick_screen import Item, PickScreen
+from playground.tui.forms.form import Form, free
 from playground.tui.gestures.part import Part
 from playground.tui.widgets.prose import Log
 

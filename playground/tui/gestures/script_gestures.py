@@ -16,8 +16,8 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
-    from playground.scripts.playback import Taken
     from playground.session.long_run import LongTask
+    from playground.session.playback.playback import Taken
     from playground.tui.dialogs import long_run_screen
 else:
     long_run_screen = later("playground.tui.dialogs.long_run_screen")

@@ -19,22 +19,25 @@ from playground.tui.widgets.prose import Log
 from playground.tui.worker import Lost
 
 if TYPE_CHECKING:
-    from playground.forms import search_form
+    from playground.model_checker.result import Progress
     from playground.protocol.showpieces import Showpiece
-    from playground.search.result import Progress
-    from playground.session_search import job, search_inputs, search_report, search_request
-    from playground.session_search.job import SearchTask
-    from playground.session_search.search_report import SearchReport
-    from playground.session_search.search_request import SearchRequest
+    from playground.search import inputs as search_inputs
+    from playground.search import report as search_report
+    from playground.search import request as search_request
+    from playground.search.report import SearchReport
+    from playground.search.request import SearchRequest
+    from playground.tui import search_job
     from playground.tui.dialogs import pick_screen
     from playground.tui.dialogs.pick_screen import Item
+    from playground.tui.forms import search_form
     from playground.tui.screens.play import Play
+    from playground.tui.search_job import SearchTask
 else:
-    search_request = later("playground.session_search.search_request")
-    search_report = later("playground.session_search.search_report")
-    search_inputs = later("playground.session_search.search_inputs")
-    job = later("playground.session_search.job")
-    search_form = later("playground.forms.search_form")
+    search_request = later("playground.search.request")
+    search_report = later("playground.search.report")
+    search_inputs = later("playground.search.inputs")
+    search_job = later("playground.tui.search_job")
+    search_form = later("playground.tui.forms.search_form")
     pick_screen = later("playground.tui.dialogs.pick_screen")
 
 
@@ -72,7 +75,7 @@ class Searching(Part):
         self._offer = None
         self._search = BackgroundSearch(aim, session.history.branch, session.state.step)
         self.play.query_one(Log).add(line(("⌕ ", "now"), (visible(str(aim)), "code")))
-        pursuing = partial(self._pursue, self._search, job.SearchTask(moment, str(aim)))
+        pursuing = partial(self._pursue, self._search, search_job.SearchTask(moment, str(aim)))
         self.play.in_background(pursuing)
         self.play.show_title()
         return None
@@ -137,10 +140,10 @@ class Searching(Part):
             return f"⌕ fuzzing · {seen.states:,} steps · {seen.seconds:.0f} s · esc stops"
         return f"⌕ {search_report.progress_text(seen) if seen else 'starting'} · esc stops"
 
-    def moment(self) -> job.SessionSnapshot:
+    def moment(self) -> search_job.SessionSnapshot:
         """Snapshot the current state, with the script's remaining requests. Raises BadInput."""
         playback = self.play.opened.playback
-        return job.SessionSnapshot.of(
+        return search_job.SessionSnapshot.of(
             self.play.opened.session, search_inputs.asks_left(playback) if playback else ()
         )
 

@@ -11,12 +11,12 @@ from playground.tui.lazy import later
 from playground.tui.widgets.spacetime import SpaceTime
 
 if TYPE_CHECKING:
-    from playground.forms import fault_forms as faults
-    from playground.forms.form import Form
     from playground.tui.dialogs import pages, pick_screen
+    from playground.tui.forms import fault_forms as faults
+    from playground.tui.forms.form import Form
     from playground.views import moments
 else:
-    faults = later("playground.forms.fault_forms")
+    faults = later("playground.tui.forms.fault_forms")
     moments = later("playground.views.moments")
     pages = later("playground.tui.dialogs.pages")
     pick_screen = later("playground.tui.dialogs.pick_screen")

@@ -14,11 +14,11 @@ from playground.tui.gestures.part import Part
 from playground.tui.lazy import later
 
 if TYPE_CHECKING:
-    from playground.session_search import job
+    from playground.tui import search_job
     from playground.tui.dialogs import long_run_screen
     from playground.tui.screens.play import Play
 else:
-    job = later("playground.session_search.job")
+    search_job = later("playground.tui.search_job")
     long_run_screen = later("playground.tui.dialogs.long_run_screen")
 
 IDLE = 0.3
@@ -82,7 +82,7 @@ class Valence(Part):
         """Compute the current state's valence, and restart if the state has changed meanwhile."""
         here = self._here
         try:
-            request = job.SearchTask(self.play.searching.moment())
+            request = search_job.SearchTask(self.play.searching.moment())
             update = await asyncio.wait_for(self._worker.ask(request), LONGEST)
             words = update.what if update.kind == "valence" else "valence ?"
         except (TimeoutError, BadInput):

@@ -15,11 +15,11 @@ from textual.screen import Screen
 
 from playground.catalog import course, scenario, scenarios
 from playground.consent import NotAllowed
-from playground.journal.journal import Journal, Tail
-from playground.lecture import place as lecture_place
-from playground.lecture.place import LecturePlace, Look
-from playground.scripts.playback import Playback
-from playground.side_by_side.compare import SideBySide
+from playground.session.journal.journal import Journal, Tail
+from playground.session.playback.playback import Playback
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.lecture import place as lecture_place
+from playground.teaching.lecture.place import LecturePlace, Look
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, visible
 from playground.tui.screens.compare_lecture import ComparisonView

@@ -12,13 +12,13 @@ from textual.binding import BindingType
 from textual.containers import Container, Horizontal
 from textual.message import Message
 
+from playground.search.request import VERBS
 from playground.session.long_run import LongTask
 from playground.session.session import Session
-from playground.session_search.search_request import VERBS
-from playground.side_by_side.compare import HISTORY, SideBySide
-from playground.side_by_side.differences import differences
-from playground.side_by_side.lane_command import Turn
-from playground.side_by_side.verdict_table import availability_lines
+from playground.teaching.compare.differences import differences
+from playground.teaching.compare.lane_command import Turn
+from playground.teaching.compare.lanes import HISTORY, SideBySide
+from playground.teaching.compare.verdict_table import availability_lines
 from playground.text.errors import BadInput
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, plain, visible
@@ -50,9 +50,11 @@ if TYPE_CHECKING:
     from playground.catalog import course
     from playground.catalog.course import CoursePlace
     from playground.tui.dialogs import long_run_screen
+    from playground.tui.forms import suggest
     from playground.tui.screens import compare_lecture
     from playground.tui.session import leading
 else:
+    suggest = later("playground.tui.forms.suggest")
     leading = later("playground.tui.session.leading")
     compare_lecture = later("playground.tui.screens.compare_lecture")
     course = later("playground.catalog.course")
@@ -118,7 +120,7 @@ class Compare(QuizScreen, CommandScreen):
         yield Prose(id="too-small")
 
     def possible(self, start: str) -> Iterator[str]:
-        return self.side_by_side.suggest(start, self._lanes[self.chosen].title)
+        return suggest.lane_lines(self.side_by_side, start, self._lanes[self.chosen].title)
 
     def on_mount(self) -> None:
         for pane in self.query("#diagram, #story, #differences"):

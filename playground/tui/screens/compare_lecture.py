@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 from textual.app import ComposeResult
 
 from playground.catalog.course import CoursePlace
-from playground.side_by_side.compare import SideBySide
-from playground.side_by_side.lane_traffic import traffic
-from playground.side_by_side.verdict_table import VerdictTable, verdict_table
+from playground.teaching.compare.lane_traffic import traffic
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.compare.verdict_table import VerdictTable, verdict_table
 from playground.tui.gestures.command_line import CommandLine
 from playground.tui.keys.actions import LECTURE, key_of
 from playground.tui.keys.borrowed import IN_COMPARISON, TYPED_FOR_LANES

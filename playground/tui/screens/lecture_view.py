@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textual.app import ComposeResult
 
-from playground.session.verdicts import Word
+from playground.session.verdicts import Word, quick_words
 from playground.text.styled_text import Line, line, visible
 from playground.tui.screens.lecture_layout import LectureLayout
 from playground.tui.screens.presenter import Presenter
@@ -22,7 +22,7 @@ from playground.tui.widgets.prose import Prose
 from playground.tui.widgets.queue import Queue
 from playground.tui.widgets.spacetime import SpaceTime
 from playground.views.pictures import drawings
-from playground.views.view import NodeViews, happened, node_view, property_rows, quick_words
+from playground.views.view import NodeViews, happened, node_view, property_rows
 
 
 class LectureView(Presenter):

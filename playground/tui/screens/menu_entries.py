@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from playground.catalog import comparisons, courses, protocol_index, scenarios
-from playground.journal.last_session import LastSession, all_left
+from playground.session.journal.last_session import LastSession, all_left
 from playground.text.encodings import text_of
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, clip, line, prose, visible
@@ -244,7 +244,7 @@ def _about_protocol(entry: MenuEntry) -> list[Line]:
 
 
 def _about_comparison(entry: MenuEntry) -> list[Line]:
-    from playground.side_by_side.compare import SideBySide
+    from playground.teaching.compare.lanes import SideBySide
 
     try:
         found = SideBySide(comparisons.find(entry.name)).comparison

@@ -6,9 +6,9 @@ from functools import cache
 from typing import Any
 
 from playground.catalog import catalog, scenario, scenarios
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.state import InFlightMessage
-from playground.side_by_side.lane_view import nonempty_fields
+from playground.teaching.compare.lane_view import nonempty_fields
 from playground.text.errors import BadInput
 from playground.text.styled_text import Cell, Line, line, pad, visible
 from playground.tui.dialogs.long_run_screen import soon

@@ -9,9 +9,9 @@ from textual.app import ComposeResult
 from textual.binding import Binding, BindingType
 from textual.screen import Screen
 
-from playground.lecture import place as lecture_place
-from playground.lecture.notes import LectureNotes, notes_at
-from playground.lecture.place import LecturePlace
+from playground.teaching.lecture import place as lecture_place
+from playground.teaching.lecture.notes import LectureNotes, notes_at
+from playground.teaching.lecture.place import LecturePlace
 from playground.text.errors import BadInput
 from playground.text.styled_text import line, visible
 from playground.tui.widgets.bars import TwoEnds

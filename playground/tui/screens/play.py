@@ -14,7 +14,7 @@ from textual.widget import AwaitMount
 from playground.session.events import StepRecord
 from playground.session.oracle import DetectorChecker
 from playground.session.state import State
-from playground.session.verdicts import Word
+from playground.session.verdicts import Word, quick_words
 from playground.text.styled_text import Line, line, visible
 from playground.tui.gestures.auto_run import AutoRun
 from playground.tui.gestures.command_log import CommandLog
@@ -57,7 +57,6 @@ from playground.views.view import (
     node_view,
     origin,
     property_rows,
-    quick_words,
 )
 
 if TYPE_CHECKING:

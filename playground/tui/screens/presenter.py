@@ -10,7 +10,7 @@ from textual import events, on
 from textual.binding import BindingType
 
 from playground.catalog.course import CoursePlace
-from playground.lecture.place import Look
+from playground.teaching.lecture.place import Look
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, prose, visible, wrap
 from playground.tui.dialogs.pages import help_page

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from playground.catalog.comparison import Comparison
 from playground.catalog.scenario import Question
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, visible
 from playground.tui.session.divergence import CONTRADICTED, diverged

@@ -6,9 +6,9 @@ Prose cannot be checked, so it counts as true only in the state that the script 
 from __future__ import annotations
 
 from playground.core import World
-from playground.scripts.expectations import Expectation, compare, flat
-from playground.scripts.playback import Playback, Played
 from playground.session.branch import Branch
+from playground.session.playback.expectations import Expectation, compare, flat
+from playground.session.playback.playback import Playback, Played
 from playground.text.errors import BadInput
 from playground.text.styled_text import Line, line
 from playground.tui.keys.actions import key_of

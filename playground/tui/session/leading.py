@@ -6,8 +6,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from playground.catalog.course import CoursePlace
-from playground.lecture.place import LecturePlace, Look, publish
-from playground.side_by_side.compare import SideBySide
+from playground.teaching.compare.lanes import SideBySide
+from playground.teaching.lecture.place import LecturePlace, Look, publish
 from playground.tui.session.comparison_narrator import ComparisonNarrator
 from playground.tui.session.open_session import OpenSession
 from playground.tui.session.questions import Questions

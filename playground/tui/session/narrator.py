@@ -9,8 +9,8 @@ from itertools import chain
 from typing import TYPE_CHECKING
 
 from playground.catalog.scenario import Question, Scenario
-from playground.scripts.expectations import Expectation
-from playground.scripts.playback import Played
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Played
 from playground.text.elision import elide
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, length, line, plain, prose, visible
@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from playground.catalog.catalog import ProtocolFile
     from playground.catalog.comparison import Comparison
     from playground.catalog.course import CoursePlace
-    from playground.explain import page_text
-    from playground.grading import challenge as grading
-    from playground.grading.challenge import Grade, Task
+    from playground.search.report import SearchReport, Trail
     from playground.session.state import State
-    from playground.session_search.search_report import SearchReport, Trail
+    from playground.teaching.grading import challenge as grading
+    from playground.teaching.grading.challenge import Grade, Task
+    from playground.views.explain import page_text
 else:
-    grading = later("playground.grading.challenge")
-    page_text = later("playground.explain.page_text")
+    grading = later("playground.teaching.grading.challenge")
+    page_text = later("playground.views.explain.page_text")
 
 LONGEST = 200
 """The length in steps up to which a challenge attempt is graded after every step."""

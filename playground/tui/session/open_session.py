@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 from playground.catalog import catalog, scenario, scenarios
 from playground.catalog.settings import assignments, playable_nodes
-from playground.journal.journal import Journal, Resumed
-from playground.scripts.expectations import Expectation
-from playground.scripts.playback import Playback, Played, Taken
+from playground.session.journal.journal import Journal, Resumed
 from playground.session.long_run import LongTask
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Playback, Played, Taken
 from playground.session.session import Session
 from playground.text import commands as c
 from playground.text.errors import BadInput
@@ -20,10 +20,10 @@ from playground.views.hues import Hues
 
 if TYPE_CHECKING:
     from playground.catalog import course
-    from playground.forms import setup_form
-    from playground.journal.reload import Move, Replay
+    from playground.session.journal.reload import Move, Replay
+    from playground.tui.forms import setup_form
 else:
-    setup_form = later("playground.forms.setup_form")
+    setup_form = later("playground.tui.forms.setup_form")
     course = later("playground.catalog.course")
 
 EARLY = 100
@@ -74,7 +74,7 @@ class OpenSession:
     @classmethod
     def free_play(cls, protocol: catalog.ProtocolFile, setup: dict[str, Any]) -> OpenSession:
         """Start a protocol without a script and submit its workload.  Raises BadInput."""
-        from playground.simulation.simulate import workload
+        from playground.session.simulate import workload
 
         session = Session(protocol, setup)
         lines = workload(session)
@@ -196,13 +196,13 @@ class OpenSession:
 
         Raises BadInput for an invalid file name.
         """
-        from playground.scripts.save import file_of
+        from playground.session.playback.save import file_of
 
         path = file_of(name)
         return LongTask(f"save {path.name}", self.session.state.step, self._saving(path))
 
     def _saving(self, path: Path) -> Generator[int, None, Path]:
-        from playground.scripts.save import saving
+        from playground.session.playback.save import saving
 
         lesson = self.playback.scenario.lesson if self.playback else self.session.protocol.title
         script = self.playback.executed if self.playback else []

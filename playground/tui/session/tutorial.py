@@ -6,7 +6,7 @@ Progress follows from the session's commands, so undo keeps it and `--resume` re
 from __future__ import annotations
 
 from playground.catalog.scenario import Exercise
-from playground.scripts.playback import Playback
+from playground.session.playback.playback import Playback
 from playground.session.schedule import why_not
 from playground.text.markdown import paragraphs
 from playground.text.styled_text import Line, line, prose, visible, wrap

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import zip_longest
 
-from playground.side_by_side.verdict_table import VerdictTable
+from playground.teaching.compare.verdict_table import VerdictTable
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip_line, length, line, visible, width, wrap
 from playground.tui.widgets.large import LARGE, large

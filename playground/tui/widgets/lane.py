@@ -11,8 +11,8 @@ from textual.containers import Container
 from textual.message import Message
 
 from playground.session.session import Session
-from playground.side_by_side.lane_view import lane_lines, lane_remark
-from playground.side_by_side.partition_status import PartitionStatus
+from playground.teaching.compare.lane_view import lane_lines, lane_remark
+from playground.teaching.compare.partition_status import PartitionStatus
 from playground.text.elision import elide_line
 from playground.text.styled_text import Line, clip, visible, wrap
 from playground.tui.widgets.lines import Lines

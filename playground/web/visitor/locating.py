@@ -57,7 +57,7 @@ def link_to_start(opened: OpenSession) -> Link:
 
 def link_to_run(opened: OpenSession, host: VisitorHost) -> Link:
     """Return a link that leads anybody to the present state.  Raises BadInput."""
-    from playground.scripts.save import script
+    from playground.session.playback.save import script
 
     session, playback = opened.session, opened.playback
     link, until, first = link_to_start(opened), 0, 0

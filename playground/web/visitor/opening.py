@@ -19,8 +19,8 @@ from playground.catalog import catalog, comparisons, course, courses, protocol_i
 from playground.catalog.course import CoursePlace
 from playground.catalog.scenario import Assumptions
 from playground.catalog.settings import playable_nodes, settings
-from playground.journal.journal import Journal, resuming
-from playground.journal.last_session import folder
+from playground.session.journal.journal import Journal, resuming
+from playground.session.journal.last_session import folder
 from playground.session.long_run import LongTask, execute_all, steps_of
 from playground.session.session import Session
 from playground.text import commands as c

@@ -8,8 +8,8 @@ from base64 import b64decode, b64encode
 from collections.abc import Callable
 from time import monotonic
 
-from playground.search.result import Progress
-from playground.session_search.job import PACE, Searcher, SearchUpdate
+from playground.model_checker.result import Progress
+from playground.tui.search_job import PACE, Searcher, SearchUpdate
 from playground.web.wasm.paths import FILES
 
 _searcher = Searcher()

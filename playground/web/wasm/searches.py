@@ -1,6 +1,6 @@
 """Searches in further web workers, which the page starts and reuses.
 
-Requests and updates are the pickles that `session_search.job` exchanges with a child process.
+Requests and updates are the pickles that `tui.search_job` exchanges with a child process.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING, Any
 from playground.tui.worker import Lost
 
 if TYPE_CHECKING:
-    from playground.search.result import Progress
-    from playground.session_search.job import SearchTask, SearchUpdate
+    from playground.model_checker.result import Progress
+    from playground.tui.search_job import SearchTask, SearchUpdate
 
 
 class Searches:

@@ -1,0 +1,1 @@
+"""Other tools' file formats: exports of a run, and histories recorded by Jepsen."""

@@ -1,0 +1,65 @@
+"""Exports a run as a Mermaid sequence diagram, which GitHub and many wikis render.
+
+A message is a horizontal arrow at the step where it is delivered or dropped. Every other action is
+a note that shows its command.
+
+Source  mermaid.js.org, Sequence diagrams.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Mapping
+
+from playground.formats.export.identifiers import identifiers
+from playground.protocol import Pid
+from playground.session.events import StepRecord
+from playground.session.session import Session
+from playground.text.styled_text import visible
+from playground.views.diagram import StepLog
+from playground.views.view import event_text
+
+_KEYWORDS = re.compile(
+    "accDescr|accTitle|activate|actor|alt|and|autonumber|box|break|create|critical|deactivate|destroy|"
+    "details|else|end|left|links?|loop|note|off|opt|option|over|par|par_over|participant|properties|"
+    "rect|right|sequenceDiagram|title",
+    re.IGNORECASE,
+)
+
+
+def as_mermaid(session: Session, title: str) -> str:
+    """Return the diagram of the steps so far."""
+    pids = session.world.rules.pids
+    log = StepLog(session)
+    names = identifiers(pids, _KEYWORDS.fullmatch)
+    lines = [
+        f"participant {name}" + (f" as {_escaped(pid)}" if name != pid else "")
+        for pid, name in names.items()
+    ]
+    for n in range(1, session.state.step + 1):
+        lines += _lines(log[n].event, names)
+    head = f"---\ntitle: {json.dumps(visible(title), ensure_ascii=False)}\n---\nsequenceDiagram\n"
+    return head + "".join(f"    {line}\n" for line in lines)
+
+
+def _lines(event: StepRecord, names: Mapping[Pid, str]) -> Iterator[str]:
+    first, *_, last = (*names.values(), *names.values())
+    all_nodes = ",".join(dict.fromkeys((first, last)))
+    note = f" · {event.note}" if event.note else ""
+    src, dst = names.get(event.src or ""), names.get(event.dst or "")
+    if event.action in ("deliver", "drop") and event.what is not None:
+        arrow = "-x" if event.action == "drop" else "--)" if event.unheard else "->>"
+        yield f"{src}{arrow}{dst}: {_escaped(f'{event.id} {event_text(event.what)}{note}')}"
+    else:
+        over = names.get(event.pid or "", src or all_nodes)
+        yield f"Note over {over}: {_escaped(event.command + note)}"
+    for pid, output in event.told:
+        yield f"Note over {names[pid]}: {_escaped(event_text(output))}"
+    for name, why in event.broken:
+        yield f"Note over {all_nodes}: {_escaped(f'{name} is violated: {why}')}"
+
+
+def _escaped(text: str) -> str:
+    """Escape the characters that would end the line or begin an entity, tag, comment or formula."""
+    return "".join(f"#{ord(c)};" if c in "#;&<%$" else c for c in visible(text))

@@ -1,0 +1,56 @@
+"""Formats a playback and its outcome as one JSON object."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from msgspec.structs import asdict
+
+from playground.protocol.roles import variables
+from playground.session.events import StepRecord
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.session.state import cost
+from playground.text.native import fields, native
+from playground.views.picture_export import as_json
+
+
+def report(name: str, playback: Playback, expectations: Iterable[Expectation]) -> dict[str, Any]:
+    """Return the output of `playground play --json` for the playback so far."""
+    session = playback.session
+    compared = [asdict(e) for e in expectations]
+    return {
+        "scenario": name,
+        "protocol": session.protocol.name,
+        "verdict": "pass" if all(e["ok"] for e in compared) else "fail",
+        "events": [event(e) for e in session.past()],
+        "properties": session.verdicts(),
+        "outside": session.outside(),
+        "cost": cost(session.state),
+        "state": state(session),
+        "expectations": compared,
+        "pictures": as_json(session),
+        "warnings": playback.warnings(),
+    }
+
+
+def event(e: StepRecord) -> dict[str, Any]:
+    """Convert a step to JSON. `src` is null for a local event or a fault of a node."""
+    return {
+        "n": e.n,
+        "action": e.action,
+        "id": e.id,
+        "kind": e.kind,
+        "src": e.src,
+        "dst": e.dst or e.pid,
+        "fields": fields(e.what) if e.what else {},
+        **({"discarded": e.note.removeprefix("discarded: ")} if e.discarded else {}),
+    }
+
+
+def state(session: Session) -> dict[str, Any]:
+    """Return the variables of every node, in set-up order."""
+    nodes = ((pid, session.world.nodes[pid]) for pid in session.world.rules.pids)
+    return {pid: {name: native(v) for name, v, _ in variables(node)} for pid, node in nodes}

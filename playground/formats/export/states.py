@@ -1,0 +1,173 @@
+"""Exports the states of a run for TLA+ tools, in Apalache's trace format (ITF) or as a module.
+
+A state has one variable per node, plus `down`, `in_flight` and `action`, the command that led to
+it. None becomes the string "-", as on the screen. A name that is reserved or not a valid TLA+
+identifier is changed: "host-1" becomes `host_1`.
+
+Source  Informal Trace Format, apalache-mc.org, ADR 015; TLC and Sequences of the TLA+ tools.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterator, Mapping
+from fractions import Fraction
+from functools import cache
+from typing import Any
+
+from playground.formats.export.identifiers import identifiers
+from playground.protocol import Map
+from playground.protocol.roles import variables
+from playground.session.events import spell
+from playground.session.session import Session
+from playground.session.state import InFlightMessage, State
+from playground.text.errors import BadInput
+from playground.values import naturally, parts_of, text
+
+_RESERVED = re.compile(
+    "ACTION|ASSUME|ASSUMPTION|AXIOM|BOOLEAN|BY|CASE|CHOOSE|CONSTANTS?|COROLLARY|DEFINE|DEFS?|DOMAIN|"
+    "ELSE|ENABLED|EXCEPT|EXTENDS|FALSE|HAVE|HIDE|IF|IN|INSTANCE|LAMBDA|LEMMA|LET|LOCAL|MODULE|NEW|"
+    "OBVIOUS|OMITTED|ONLY|OTHER|PICK|PROOF|PROPOSITION|PROVE|QED|RECURSIVE|STATE|STRING|SUBSET|"
+    "SUFFICES|TAKE|TEMPORAL|THEN|THEOREM|TRUE|UNCHANGED|UNION|USE|VARIABLES?|WITH|WITNESS|[SW]F_.*"
+)
+
+LARGEST = 500_000_000
+"""The limit on the characters taken by messages in flight, summed over all states."""
+
+_NOTHING = "<<>>"
+"""The empty record or function."""
+
+
+class Fields(dict[str, Any]):
+    """A TLA+ record, as opposed to a function."""
+
+
+def _named(parts: Mapping[str, Any], *taken: str) -> Iterator[tuple[str, Any]]:
+    """Yield the items of `parts` with each name converted to a valid TLA+ identifier that is not in
+    `taken`.
+    """
+    names = identifiers(parts, lambda name: name in taken or _RESERVED.fullmatch(name))
+    return ((names[name], value) for name, value in parts.items())
+
+
+def as_itf(session: Session, title: str) -> str:
+    """Return the run so far as an ITF object with one state per line. Raises BadInput."""
+    rows = []
+    for n, (state, flying) in enumerate(_states(session, lambda m: json.dumps(_itf(m)))):
+        fields = json.dumps({"#meta": {"index": n}, **_itf(state)}).removesuffix("}")
+        rows.append(f'{fields}, "in_flight": [{flying}]}}')
+    about = json.dumps({"format": "ITF", "description": title, "source": session.protocol.name})
+    names, states = json.dumps([*_state("", session.state), "in_flight"]), ",\n  ".join(rows)
+    return f'{{\n "#meta": {about},\n "vars": {names},\n "states": [\n  {states}\n ]\n}}\n'
+
+
+def as_tla(session: Session, name: str) -> str:
+    """Return the run so far as a TLA+ module that defines the sequence `Trace`."""
+    states = ",\n  ".join(
+        f"{_tla(state).removesuffix(']')}, in_flight |-> <<{flying}>>]"
+        for state, flying in _states(session, _tla)
+    )
+    return (
+        f"---- MODULE {name} ----\nEXTENDS Integers, Sequences, TLC\n\n"
+        f"Trace == <<\n  {states}\n>>\n{'=' * (len(name) + 17)}\n"
+    )
+
+
+def _states(session: Session, write: Callable[[Fields], str]) -> Iterator[tuple[Fields, str]]:
+    """Yield each state with its messages in flight as text. Each message is formatted once."""
+    written, size = cache(lambda flight: write(_message(flight))), 0
+    for action, state in _run(session):
+        flying = ", ".join(map(written, state.in_flight()))
+        size += len(flying)
+        if size > LARGEST:
+            raise BadInput(
+                f"this trace exceeds {LARGEST // 1_000_000} MB at event {state.step:,}, as each "
+                "state lists all messages in flight; export a part with --until, or use --to json"
+            )
+        yield _state(action, state), flying
+
+
+def _run(session: Session) -> Iterator[tuple[str, State]]:
+    """Yield each state with the command that led to it."""
+    history = session.history
+    state = history.at(0)
+    yield "", state
+    for n, after in history.skim(1, session.state.step):
+        yield spell(state, history.action(n)), after.state
+        state = after.state
+
+
+def _state(action: str, state: State) -> Fields:
+    """Return all variables of a state except `in_flight`."""
+    world = state.world
+    nodes = {
+        pid: Fields(_named({name: v for name, v, _ in variables(world.nodes[pid])}))
+        for pid in world.rules.pids
+    }
+    named = dict(_named(nodes, "action", "down", "in_flight"))
+    return Fields({"action": action, **named, "down": frozenset(world.down)})
+
+
+def _message(flight: InFlightMessage) -> Fields:
+    sent = flight.envelope
+    return Fields(id=flight.name, src=sent.src, dst=sent.dst, message=sent.message)
+
+
+def _record(value: Any) -> Fields | None:
+    """Convert a message or record to fields that include its `kind`; None for other values."""
+    parts = parts_of(value)
+    if parts is None:
+        return None
+    return Fields({"kind": type(value).__name__, **dict(_named(parts, "kind"))})
+
+
+def _itf(value: Any) -> Any:
+    match value:
+        case bool() | str():
+            return value
+        case int():
+            return {"#bigint": str(value)}
+        case Fraction(denominator=1):
+            return _itf(int(value))
+        case Fields():
+            return {name: _itf(v) for name, v in value.items()}
+        case tuple():
+            return {"#tup": [*map(_itf, value)]}
+        case frozenset():
+            return {"#set": [*map(_itf, naturally(value))]}
+        case Map():
+            return {"#map": [[_itf(k), _itf(v)] for k, v in value.items()]}
+    record = _record(value)
+    return text(value) if record is None else _itf(record)
+
+
+def _tla(value: Any) -> str:
+    match value:
+        case bool():
+            return str(value).upper()
+        case int() | Fraction(denominator=1):
+            return str(value)
+        case Fields() if not value:
+            return _NOTHING
+        case Fields():
+            return f"[{', '.join(f'{name} |-> {_tla(v)}' for name, v in value.items())}]"
+        case tuple():
+            return f"<<{', '.join(map(_tla, value))}>>"
+        case frozenset():
+            return f"{{{', '.join(map(_tla, naturally(value)))}}}"
+        case Map() if value:
+            return f"({' @@ '.join(f'{_tla(k)} :> {_tla(v)}' for k, v in value.items())})"
+        case Map():
+            return _NOTHING
+    if (record := _record(value)) is not None:
+        return _tla(record)
+    return _quoted(value if isinstance(value, str) else text(value))
+
+
+def _quoted(words: str) -> str:
+    r"""Quote a TLA+ string. These are ASCII and have fewer escapes than JSON, so any other escape
+    is written literally, as in "\\u00e9".
+    """
+    escaped = json.dumps(words)
+    return re.sub(r"\\(.)", lambda e: e[0] if e[1] in r'"\tnfr' else rf"\{e[0]}", escaped)

@@ -1,0 +1,118 @@
+"""Sets, counters and queues in recorded histories."""
+
+from __future__ import annotations
+
+from collections import Counter as Counted
+from collections.abc import Hashable
+from functools import cached_property
+from typing import Any
+
+from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.model import HistoryModel
+from playground.protocol.consistency.containers import (
+    Counter,
+    FifoQueue,
+    GrowingSet,
+    UnorderedQueue,
+)
+from playground.protocol.consistency.history import UNKNOWN, Operation
+from playground.text.errors import BadInput
+from playground.values import Map, text
+
+
+class SetModel(HistoryModel):
+    """A set: `:add 3`, and `:read`, which returns all elements as a set or a list."""
+
+    name = "set"
+    calls = ("add", "read")
+
+    def start(self, init: Hashable) -> GrowingSet:
+        return self._empty.holding(_elements(init))
+
+    @cached_property
+    def _empty(self) -> GrowingSet:
+        """The empty set, shared so that all sets of a history use the same bit encoding."""
+        return GrowingSet()
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "read" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return _elements(entry.value)
+
+
+def _elements(value: Hashable) -> frozenset[Hashable]:
+    if value is None:
+        return frozenset()
+    if not isinstance(value, (tuple, frozenset)):
+        raise BadInput(
+            f"a set holds a list of elements, as in #{{1 2}} or [1 2], not {text(value)}"
+        )
+    return frozenset(value)
+
+
+class CounterModel(HistoryModel):
+    """A counter: `:add 3`, and `:read`, which returns the sum."""
+
+    name = "counter"
+    calls = ("add", "read")
+
+    def start(self, init: Hashable) -> Counter:
+        return Counter(0 if init is None else _number(init))
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "read" or entry.value is None else _number(entry.value)
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        if entry.f != "read" or (entry.value is None and not self.strict):
+            return UNKNOWN
+        return 0 if entry.value is None else _number(entry.value)
+
+
+def _number(value: Hashable) -> int:
+    if not isinstance(value, int):
+        raise BadInput(f"a counter needs an integer, not {text(value)}")
+    return value
+
+
+class QueueModel(HistoryModel):
+    """A FIFO queue: `:enqueue 3`, and `:dequeue`, which returns an element or nil."""
+
+    name = "queue"
+    calls = ("enqueue", "dequeue")
+
+    def start(self, init: Hashable) -> FifoQueue:
+        return FifoQueue(_listed(init))
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "dequeue" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        return entry.value if entry.f == "dequeue" else UNKNOWN
+
+
+def _listed(init: Hashable) -> tuple[Hashable, ...]:
+    if init is not None and not isinstance(init, tuple):
+        raise BadInput(f"a queue holds a list of elements, as in [1 2], not {text(init)}")
+    return init or ()
+
+
+class UnorderedQueueModel(HistoryModel):
+    """An unordered queue. A dequeue that finds it empty is checked only in strict mode."""
+
+    name = "unordered-queue"
+    calls = ("enqueue", "dequeue")
+
+    def start(self, init: Hashable) -> UnorderedQueue:
+        return UnorderedQueue(Map(Counted(_listed(init))), self.strict)
+
+    def argument(self, entry: Entry) -> Hashable:
+        return None if entry.f == "dequeue" and entry.type != "ok" else entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        return True
+
+    def unchecked_reads(self, op: Operation) -> int:
+        return int(op.f == "dequeue" and op.value is None and not self.strict)

@@ -1,0 +1,47 @@
+"""Reads a text file in UTF-8 or UTF-16, with any line ending."""
+
+from __future__ import annotations
+
+import sys
+from pathlib import Path
+
+from playground.formats.jepsen.places import Source
+from playground.text.encodings import decoded
+from playground.text.errors import BadInput, Place
+
+MAX_BYTES = 100_000_000
+"""The maximum file size in bytes: about 700,000 operations, which need 1.5 GB of memory."""
+
+BINARY = {
+    b"JEPSEN": "this is a .jepsen file, which only Jepsen reads; give the history.edn beside it",
+    b"\x1f\x8b": "this file is compressed; unpack it with gunzip first",
+    b"PK\x03\x04": "this file is a zip archive; unpack it first",
+}
+"""Error messages for binary files, by their magic bytes."""
+
+
+def open_source(path: Path) -> Source:
+    """Read a file, or standard input for "-", and normalise its line endings. Raises BadInput."""
+    content = _content(path)
+    if len(content) > MAX_BYTES:
+        raise BadInput(
+            f"{path} has more than {MAX_BYTES // 1_000_000} MB; check a part of it, or key by key"
+        )
+    for begin, sentence in BINARY.items():
+        if content.startswith(begin):
+            raise BadInput(sentence, Place(str(path)))
+    text = decoded(content, str(path))
+    return Source(text.replace("\r\n", "\n").replace("\r", "\n"), str(path))
+
+
+def _content(path: Path) -> bytes:
+    """Read at most one byte beyond the limit, since a device or pipe may never end."""
+    try:
+        if str(path) == "-":
+            return sys.stdin.buffer.read(MAX_BYTES + 1)
+        with path.open("rb") as file:
+            return file.read(MAX_BYTES + 1)
+    except OSError as failed:
+        raise BadInput(f"{path} can't be read: {failed.strerror or failed}") from None
+    except ValueError as failed:  # a path with a null byte
+        raise BadInput(f"{str(path)!r} can't be read: {failed}") from None

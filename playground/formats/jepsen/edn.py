@@ -1,0 +1,331 @@
+r"""A strict parser for EDN, Clojure's data notation, that records source positions.
+
+    nil 1 -2.5 0x1f 1/2 "text" \a :keyword symbol [vector] (list) {:key value} #{set} #tag value
+    ; comment            #_ discarded form            commas are whitespace
+
+Values are immutable: vectors and lists are tuples, maps are `Map`, sets are frozensets. `true` and
+`false` are symbols, because true equals 1 in Python but not in EDN.
+
+The maintained library, edn-format 0.8, reports no positions, allows duplicate map keys, confuses
+true with 1, rejects unknown tags and takes three times as long.
+
+Source  The EDN specification (github.com/edn-format/edn), plus what Clojure prints beyond it:
+        ratios, hexadecimal numbers, records such as #jepsen.history.Op{...}, and namespaced maps
+        such as #:a{:b 1}.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Hashable
+from dataclasses import dataclass
+from decimal import Decimal
+from fractions import Fraction
+from typing import NamedTuple
+
+from playground.formats.jepsen.places import Source
+from playground.text.errors import BadInput
+from playground.text.numbers import MAX_LENGTH
+from playground.values import Map, text
+
+MAX_DEPTH = 200
+"""The maximum nesting depth. Hashing deeper forms would overflow Python's stack."""
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Keyword:
+    name: str
+
+    def __repr__(self) -> str:
+        return f":{self.name}"
+
+    def __lt__(self, other: object) -> bool:
+        return self.name < other.name if isinstance(other, Keyword) else NotImplemented
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class Symbol:
+    name: str
+
+    def __repr__(self) -> str:
+        return self.name
+
+
+@dataclass(frozen=True, slots=True, repr=False)
+class TaggedValue:
+    """A tagged element, `#tag value`. The caller interprets the tag."""
+
+    tag: str
+    value: Hashable
+
+    def __repr__(self) -> str:
+        return f"#{self.tag} {text(self.value)}"
+
+
+class Element(NamedTuple):
+    """A parsed value with its offset, and its elements if it is a vector or a list."""
+
+    value: Hashable
+    at: int
+    parts: tuple[Element, ...] | None = None
+
+
+def read(source: Source, begin: int = 0, end: int | None = None) -> list[Element]:
+    """Parse all forms in a range of the source. Raises BadInput with the position."""
+    return _Reader(source).read(begin, len(source.text) if end is None else end)
+
+
+def first_form(source: Source, begin: int, end: int) -> tuple[Hashable, int]:
+    """Parse the first form in a range, and return its value (or None) and its end offset. The
+    remaining text is ignored. Raises BadInput with the position.
+    """
+    return _Reader(source).first(begin, end)
+
+
+_TOKEN = re.compile(
+    r"""
+    [\s,]* (?:
+      (?P<open>    \#\{ | [\[({] )
+    | (?P<close>   [\])}] )
+    | (?P<text>    "[^"\\]*(?:\\.[^"\\]*)*" )
+    | (?P<skip>    \#_ )
+    | (?P<special> \#\#\w+ )
+    | (?P<tag>     \#:?[^\W\d_][^\s,()\[\]{}";\\]* )
+    | (?P<char>    \\(?:[^\s\w] | \w+) )
+    | (?P<word>    [^\s,()\[\]{}";\\\#]+[^\s,()\[\]{}";\\]* )
+    | (?P<blank>   ;[^\n]* | \Z )
+    )""",
+    re.VERBOSE | re.DOTALL,
+)
+_INTEGER = re.compile(r"([+-]?(?:0|[1-9]\d*))N?")
+_HEXADECIMAL = re.compile(r"([+-]?0[xX][0-9a-fA-F]+)N?")
+_DECIMAL = re.compile(r"([+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?)(M?)")
+_RATIO = re.compile(r"([+-]?(?:0|[1-9]\d*))/([1-9]\d*)")
+_NUMBER = re.compile(r"[+-]?\d")
+_NAME = re.compile(r"(?!\d)[\w.*+!\-?$%&=<>|/:#']+")
+_ESCAPES = {"t": "\t", "r": "\r", "n": "\n", "b": "\b", "f": "\f", '"': '"', "\\": "\\"}
+_ESCAPE = re.compile(r"\\(u[0-9a-fA-F]{4}|.)", re.DOTALL)
+_CHARACTERS = {
+    "newline": "\n",
+    "return": "\r",
+    "space": " ",
+    "tab": "\t",
+    "backspace": "\b",
+    "formfeed": "\f",
+}
+_CLOSING = {"[": "]", "(": ")", "{": "}", "#{": "}"}
+_CALLED = {"[": "vector", "(": "list", "{": "map", "#{": "set"}
+
+
+@dataclass(slots=True)
+class _Frame:
+    """An open bracket, tag or `#_`, with the forms read so far."""
+
+    sign: str
+    at: int
+    forms: list[Element]
+
+
+class _Reader:
+    def __init__(self, source: Source) -> None:
+        self.source = source
+        self.frames = [_Frame("", 0, [])]
+        self.words: dict[str, Hashable] = {}
+
+    def read(self, at: int, end: int) -> list[Element]:
+        while at < end:
+            at = self._token(at, end)
+        self._all_closed()
+        return self.frames[0].forms
+
+    def first(self, at: int, end: int) -> tuple[Hashable, int]:
+        found = self.frames[0].forms
+        while at < end and not found:
+            at = self._token(at, end)
+        self._all_closed()
+        return (found[0].value if found else None), at
+
+    def _token(self, at: int, end: int) -> int:
+        """Consume one token and return its end offset."""
+        token = _TOKEN.match(self.source.text, at, end)
+        if token is None:
+            raise self._strange(at)
+        kind = str(token.lastgroup)
+        at, found = token.start(kind), token[kind]
+        if kind == "word":
+            if found not in self.words:
+                self.words[found] = self._word(found, at)
+            self._add(Element(self.words[found], at))
+        elif kind == "open" or kind in ("skip", "tag"):
+            self._open(found, at)
+        elif kind == "close":
+            self._close(found, at)
+        elif kind != "blank":
+            self._add(Element(self._atom(kind, found, at), at))
+        return token.end()
+
+    def _all_closed(self) -> None:
+        if len(self.frames) > 1:
+            frame = self.frames[-1]
+            raise self.source.bad(
+                f"the {self._called(frame)} that begins here is never closed", frame.at
+            )
+
+    def _open(self, sign: str, at: int) -> None:
+        if len(self.frames) > MAX_DEPTH:
+            raise self.source.bad(f"forms are nested more than {MAX_DEPTH} deep", at)
+        self.frames.append(_Frame(sign, at, []))
+
+    def _close(self, sign: str, at: int) -> None:
+        frame = self.frames.pop()
+        wanted = _CLOSING.get(frame.sign)
+        if wanted is None and self.frames:
+            raise self.source.bad(f"{frame.sign} needs a form after it, not {sign}", frame.at)
+        if wanted is None:
+            raise self.source.bad(f"this {sign} has no opening bracket", at)
+        if sign != wanted:
+            raise self.source.bad(
+                f"found {sign}, but the {self._called(frame)} of line {self.source.line(frame.at)} "
+                f"ends with {wanted}",
+                at,
+            )
+        parts = tuple(frame.forms) if frame.sign in "[(" else None
+        self._add(Element(self._collection(frame), frame.at, parts))
+
+    def _add(self, form: Element) -> None:
+        """Add a form to the innermost open frame. Tags and `#_` close after one form."""
+        while (frame := self.frames[-1]).sign.startswith("#") and frame.sign != "#{":
+            self.frames.pop()
+            if frame.sign == "#_":
+                return
+            form = Element(self._tagged(frame, form), frame.at, form.parts)
+        frame.forms.append(form)
+
+    def _collection(self, frame: _Frame) -> Hashable:
+        values = [form.value for form in frame.forms]
+        match frame.sign:
+            case "#{":
+                self._all_different(frame.forms, "set")
+                return frozenset(values)
+            case "{":
+                if len(values) % 2:
+                    raise self.source.bad("this map has a key without a value", frame.forms[-1].at)
+                self._all_different(frame.forms[::2], "map")
+                return Map(zip(values[::2], values[1::2], strict=True))
+        return tuple(values)
+
+    def _all_different(self, forms: list[Element], where: str) -> None:
+        seen: set[Hashable] = set()
+        for form in forms:
+            if form.value in seen:
+                raise self.source.bad(f"{text(form.value)} occurs twice in this {where}", form.at)
+            seen.add(form.value)
+
+    def _tagged(self, frame: _Frame, form: Element) -> Hashable:
+        name, value = frame.sign[1:], form.value
+        if not name.startswith(":"):
+            return TaggedValue(name, value)
+        if not isinstance(value, Map):
+            raise self.source.bad(f"#{name} needs a map after it", frame.at)
+        return Map((_in_space(name[1:], key), held) for key, held in value.items())
+
+    def _atom(self, kind: str, found: str, at: int) -> Hashable:
+        match kind:
+            case "text":
+                return self._text(found, at)
+            case "char":
+                return self._character(found[1:], at)
+        if found not in ("##NaN", "##Inf", "##-Inf"):
+            raise self.source.bad(f"{found} is not a number", at)
+        return Symbol(found)
+
+    def _word(self, word: str, at: int) -> Hashable:
+        if word == "nil":
+            return None
+        if _NUMBER.match(word):
+            return self._number(word, at)
+        name = word[1:] if word.startswith(":") else word
+        if not _NAME.fullmatch(name) or name.startswith(":"):
+            raise self._strange(at)
+        return Keyword(name) if word.startswith(":") else Symbol(word)
+
+    def _number(self, word: str, at: int) -> Hashable:
+        try:
+            if found := _INTEGER.fullmatch(word):
+                return int(found[1])
+            if len(word) <= MAX_LENGTH and (found := _HEXADECIMAL.fullmatch(word)):
+                return int(found[1], 16)
+            if found := _RATIO.fullmatch(word):
+                return Fraction(int(found[1]), int(found[2]))
+            if found := _DECIMAL.fullmatch(word):
+                return Decimal(found[1]) if found[2] else float(found[1])
+        except (ValueError, ArithmeticError):  # thousands of digits, or a huge exponent
+            pass
+        raise self.source.bad(f"{_clipped(word)} is not a number", at)
+
+    def _text(self, quoted: str, at: int) -> str:
+        def meant(escape: re.Match[str]) -> str:
+            sign = escape[1]
+            if len(sign) == 5:
+                return chr(int(sign[1:], 16))
+            if sign not in _ESCAPES:
+                raise self.source.bad(
+                    f"\\{sign} is not a valid escape in a string", at + escape.start()
+                )
+            return _ESCAPES[sign]
+
+        plain = quoted[1:-1]
+        return _ESCAPE.sub(meant, quoted)[1:-1] if "\\" in plain else plain
+
+    def _character(self, name: str, at: int) -> str:
+        if name in _CHARACTERS:
+            return _CHARACTERS[name]
+        if len(name) == 1:
+            return name
+        if re.fullmatch(r"u[0-9a-fA-F]{4}", name):
+            return chr(int(name[1:], 16))
+        raise self.source.bad(f"\\{_clipped(name)} is not a valid character", at)
+
+    def _strange(self, at: int) -> BadInput:
+        while self.source.text[at].isspace() or self.source.text[at] == ",":
+            at += 1
+        if self.source.text[at] == '"':
+            return self.source.bad("the string that begins here is never closed", at)
+        word = re.compile(r"[^\s,()\[\]{}\";]*").match(self.source.text, at)
+        found = word.group() if word and word.group() else self.source.text[at]
+        return self.source.bad(f"{json.dumps(_clipped(found))} is not valid EDN", at)
+
+    @staticmethod
+    def _called(frame: _Frame) -> str:
+        return _CALLED.get(frame.sign, f"form {frame.sign}")
+
+
+def _in_space(space: str, key: Hashable) -> Hashable:
+    if isinstance(key, Keyword) and "/" not in key.name:
+        return Keyword(f"{space}/{key.name}")
+    return key
+
+
+def _clipped(word: str) -> str:
+    return word if len(word) <= 40 else f"{word[:40]}..."
+
+
+def written(value: Hashable) -> str:
+    """Format a value as EDN; the inverse of `read`."""
+    match value:
+        case None:
+            return "nil"
+        case bool():
+            return "true" if value else "false"
+        case str():
+            return json.dumps(value, ensure_ascii=False).replace("\\u007f", "\x7f")
+        case tuple():
+            return f"[{' '.join(map(written, value))}]"
+        case frozenset():
+            return f"#{{{' '.join(sorted(map(written, value)))}}}"
+        case Map():
+            return f"{{{', '.join(f'{written(k)} {written(v)}' for k, v in value.items())}}}"
+        case TaggedValue(tag, inner):
+            return f"#{tag} {written(inner)}"
+    return repr(value)

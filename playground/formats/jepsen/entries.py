@@ -1,0 +1,45 @@
+"""The entries of a recorded history: invocations and responses."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import dataclass
+
+from playground.formats.jepsen.edn import Keyword, Symbol
+from playground.values import text
+
+TYPES = ("invoke", "ok", "fail", "info")
+EXAMPLE = "{:process 0, :type :invoke, :f :read, :value nil}"
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """An invocation or a response.
+
+    at     its offset in the file
+    time   its `:time` as recorded; `index` is its `:index`
+    error  whether it reports an error
+    """
+
+    process: Hashable
+    type: str
+    f: str
+    value: Hashable
+    key: Hashable
+    at: int
+    time: Hashable = None
+    index: Hashable = None
+    error: bool = False
+
+
+def name(value: Hashable) -> str:
+    """Return the bare name of a keyword, symbol or string, without any leading colon."""
+    if isinstance(value, (Keyword, Symbol)):
+        return value.name
+    return value.removeprefix(":") if isinstance(value, str) else text(value)
+
+
+def clipped(value: Hashable) -> str:
+    """Format a value for an error message, shortened if necessary."""
+    words = value if isinstance(value, str) else text(value)
+    return words if len(words) <= 60 else f"{words[:60]}..."

@@ -1,0 +1,98 @@
+"""Hints for users of `lincheck` about likely mistakes in a recorded history.
+
+They point out a wrong initial state, an operation wrongly marked as failed, and unchecked reads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator
+from dataclasses import replace
+from typing import Any
+
+from playground.formats.jepsen.edn import written
+from playground.formats.jepsen.loading import Recording
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.history import CheckResult, Operation, format_process, until
+from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
+from playground.protocol.consistency.objects import Sequential
+from playground.text.english import quantity
+from playground.text.shell import quote
+from playground.values import Map
+
+HINT_SECONDS = 1.0
+"""The time limit for each hint, in seconds."""
+
+
+def hints(recording: Recording, judged: CheckResult, seconds: float) -> list[str]:
+    return [*_repairs(recording, judged, seconds), *_unchecked(recording)]
+
+
+def _unchecked(recording: Recording) -> Iterator[str]:
+    if lines := recording.unchecked:
+        where = f"line {lines[0]}" if len(lines) == 1 else f"the first in line {lines[0]}"
+        yield (
+            f"{quantity(len(lines), 'read')} went unchecked ({where}): a nil or missing :value "
+            "counts as unknown, as in Knossos. This can hide lost data; --strict checks such reads."
+        )
+
+
+def _repairs(recording: Recording, result: CheckResult, seconds: float) -> list[str]:
+    """Suggest changes that would make the history linearizable up to the violation."""
+    if not isinstance(result, LinearizabilityResult) or result.holds is not False:
+        return []
+    seconds = min(seconds, HINT_SECONDS)
+    try:
+        found = [*_failed(recording, result, seconds)] or [*_initial(recording, result, seconds)]
+    except BadHistory:  # too large to be checked again
+        found = []
+    if recording.untimely:
+        found.append(
+            f"The order is that of :index, which :time contradicts in line {recording.untimely}. "
+            "If :index only numbers the lines, remove it."
+        )
+    if recording.guessed and recording.model == "queue":
+        found.append("If this queue need not be FIFO, use --model unordered-queue.")
+    return found
+
+
+def _failed(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
+    """Yield a hint about an operation that is marked as failed but must have taken effect."""
+    clash = result.prefix[-1]
+    part = [op for op in recording.operations if op.key == clash.key]
+    known = until(part, clash.responded or 0)
+    failed = {(op.process, op.invoked): op for op in known if op.outcome == "fail"}
+    if not failed:
+        return
+    doubtful = [_unknown(op) if op.outcome == "fail" else op for op in known]
+    order = linearizable(doubtful, recording.obj.at(clash.key), seconds).order
+    for op in order:
+        if wrong := failed.get((op.process, op.invoked)):
+            yield (
+                f"Line {recording.lines[wrong.responded or 0]} marks the {wrong.f} of "
+                f"{format_process(wrong.process)} as :fail, but these results are consistent "
+                "if it took effect. Record an unknown outcome, such as a timeout, as :info."
+            )
+            return
+
+
+def _unknown(op: Operation) -> Operation:
+    return replace(op, outcome="info", responded=None)
+
+
+def _initial(recording: Recording, result: LinearizabilityResult, seconds: float) -> Iterator[str]:
+    clash = result.prefix[-1]
+    obj = recording.obj.at(clash.key)
+    state = obj.needed(clash)
+    if state is None or state == obj.initial:
+        return
+    if linearizable(result.prefix, replace(obj, initial=state), seconds):
+        yield f"If this was the initial state, pass {_option(obj, state, clash.key)}."
+
+
+def _option(obj: Sequential[Any], state: Any, key: Hashable) -> str:
+    """Format the option for an initial state: "--init 0", and for a key also "--init '{5 0}'"."""
+    value = obj.value(state)
+    plain = f"--init {quote('locked' if value is True else written(value))}"
+    if key is None:
+        return plain
+    return f"--init {quote(written(Map({key: value})))}, or {plain} for all keys"

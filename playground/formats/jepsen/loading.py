@@ -1,0 +1,236 @@
+"""Loads a history recorded by Jepsen, Knossos or Porcupine as operations for a checker.
+
+`:invoke` is an invocation. `:ok` means that the operation took effect, and `:fail` that it did not.
+After `:info`, or with no response at all, it may still take effect. All Jepsen files follow this
+convention; Porcupine instead reads `:fail :cas [2 3]` as a completed operation whose comparison
+failed.
+
+Source  jepsen.io, knossos.core; the logs and key-value histories that come with Porcupine.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from playground.formats.jepsen.decoding import open_source
+from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.keys import by_key
+from playground.formats.jepsen.model import HistoryModel
+from playground.formats.jepsen.models import MODELS, guess
+from playground.formats.jepsen.notations import Notation, contents
+from playground.formats.jepsen.own_model import own_model
+from playground.formats.jepsen.places import Source
+from playground.formats.jepsen.timing import Order, first_out_of_time, timed
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.history import (
+    Operation,
+    Recorder,
+    format_process,
+    format_value,
+)
+from playground.protocol.consistency.objects import Sequential
+from playground.text.errors import BadInput, unknown
+
+
+@dataclass(frozen=True)
+class Recording:
+    """A recorded history with the data needed to check and display it.
+
+    operations  the operations, whose positions count client entries from 0
+    lines       the line number of each entry
+    model       the model's name; `guessed` if the user did not give it
+    obj         the sequential specification with its initial state
+    skipped     the lines that contain no operation
+    order       the source of the order of entries
+    untimely    the first line whose :time contradicts that order, if any
+    unchecked   the line of each successful read whose nil result is taken as unknown
+    """
+
+    operations: tuple[Operation, ...]
+    lines: tuple[int, ...]
+    notation: Notation
+    model: str
+    guessed: bool
+    obj: Sequential[Any]
+    skipped: tuple[int, ...]
+    order: Order
+    untimely: int | None
+    unchecked: tuple[int, ...] = ()
+
+
+def load(
+    path: Path,
+    model: str | None = None,
+    init: str | None = None,
+    porcupine: bool = False,
+    strict: bool = False,
+) -> Recording:
+    """Load a history from a file. Raises BadInput with the line and a suggestion.
+
+    model      a model name, or a Python file
+    porcupine  treat a failed `:cas` as a completed operation whose comparison failed
+    strict     always check reads that return nil
+    """
+    source = open_source(path)
+    notation, found, skipped = contents(source)
+    chosen = own_model(model) if model and model.lower().endswith(".py") else None
+    if chosen is None:
+        found = _spelled(found, [call for one in MODELS.values() for call in one.calls])
+        chosen = MODELS[_model(found, model, source)]
+    else:
+        found = _spelled(found, chosen.calls)
+        _check_calls(found, chosen, source)
+    found = by_key(found) if chosen.keyed else found
+    reader = chosen(found, init, strict)
+    order, entries, positions = timed(found, source, coarse=notation == "log")
+    reading = _Reading(source, reader, order, porcupine)
+    operations = reading.all(entries, positions)
+    line_at = dict(zip(positions, (source.line(entry.at) for entry in entries), strict=True))
+    lines = tuple(line_at[i] for i in range(len(entries)))
+    guessed = model is None
+    early = first_out_of_time(entries)
+    untimely = source.line(early.at) if early else None
+    answered = (op for op in operations if op.outcome == "ok")
+    unchecked = sorted(
+        lines[op.responded or 0] for op in answered for _ in range(reader.unchecked_reads(op))
+    )
+    return Recording(
+        operations,
+        lines,
+        notation,
+        chosen.name,
+        guessed,
+        reader.obj,
+        skipped,
+        order,
+        untimely,
+        tuple(unchecked),
+    )
+
+
+def _spelled(found: list[Entry], calls: Sequence[str]) -> list[Entry]:
+    """Normalise operation names to the model's spelling, ignoring case and - versus _."""
+    right = {_folded(call): call for call in calls}
+    return [e if e.f in calls else replace(e, f=right.get(_folded(e.f), e.f)) for e in found]
+
+
+def _folded(call: str) -> str:
+    return call.casefold().replace("_", "-")
+
+
+def _model(found: Sequence[Entry], wanted: str | None, source: Source) -> str:
+    if wanted is not None and wanted not in MODELS:
+        raise BadInput(unknown("model", wanted, MODELS))
+    every = dict.fromkeys(call for model in MODELS.values() for call in model.calls)
+    for entry in found:
+        if entry.f not in every:
+            sentence = unknown("operation", entry.f, every)
+            raise source.bad(f"{sentence}; for an object of your own see --model FILE.py", entry.at)
+    if wanted is not None:
+        _check_calls(found, MODELS[wanted], source)
+        return wanted
+    guessed = guess(found)
+    if guessed is None:
+        calls = dict.fromkeys(entry.f for entry in found)
+        raise BadInput(f"{source.file}: no model has the operations {' and '.join(calls)} together")
+    return guessed
+
+
+def _check_calls(found: Sequence[Entry], model: type[HistoryModel], source: Source) -> None:
+    for entry in found:
+        if entry.f not in model.calls:
+            hint = unknown(f"operation of a {model.name}", entry.f, model.calls)
+            right = guess(found)
+            raise source.bad(hint + (f"; try --model {right}" if right else ""), entry.at)
+
+
+class _Reading:
+    """A single pass that pairs invocations with responses."""
+
+    def __init__(self, source: Source, model: HistoryModel, order: Order, porcupine: bool) -> None:
+        self.source = source
+        self.model = model
+        self.order = order
+        self.porcupine = porcupine
+        self.recorder = Recorder()
+        self.since: dict[Hashable, Entry] = {}
+
+    def all(self, found: Sequence[Entry], positions: Sequence[int]) -> tuple[Operation, ...]:
+        for entry, position in zip(found, positions, strict=True):
+            try:
+                self._entry(entry, position)
+            except BadInput as bad:
+                raise bad.at(self.source.place(entry.at)) from None
+            except BadHistory as bad:
+                raise BadInput(self._in_order(str(bad)), self.source.place(entry.at)) from None
+        return tuple(sorted(self.recorder.history(), key=lambda op: op.invoked))
+
+    def _in_order(self, sentence: str) -> str:
+        return sentence if self.order == "lines" else f"{sentence}, in the order of :{self.order}"
+
+    def _entry(self, entry: Entry, position: int) -> None:
+        who = entry.process
+        if entry.type == "invoke":
+            if who in self.since:
+                line = self.source.line(self.since[who].at)
+                raise BadHistory(
+                    f"{format_process(who)} calls {entry.f}, but its {self.since[who].f} "
+                    f"of line {line} is still pending"
+                )
+            self.since[who] = entry
+            value = self.model.argument(entry)
+            self.recorder.invoke(who, entry.f, value, entry.key, position)
+            return
+        op = self._called(entry)
+        match self._outcome(entry):
+            case "ok":
+                self._complete(entry, op)
+                self.recorder.ok(who, self.model.result(entry, op), position)
+            case "no":
+                self.recorder.ok(who, False, position)
+            case "fail":
+                self.recorder.fail(who, position)
+            case _:
+                self.recorder.info(who, position)
+        del self.since[who]
+
+    def _called(self, entry: Entry) -> Operation:
+        """Return the pending operation that this response belongs to."""
+        op = self.recorder.pending(entry.process)
+        if entry.f != op.f:
+            raise self._mismatch(entry, entry.f, op.f)
+        if entry.key not in (None, op.key):
+            raise self._mismatch(
+                entry, f"key {format_value(entry.key)}", f"key {format_value(op.key)}"
+            )
+        return op
+
+    def _complete(self, entry: Entry, op: Operation) -> None:
+        """Raise BadInput if a response's argument differs from its invocation's. If the invocation
+        had no argument, record the response's.
+        """
+        has_value = entry.value is not None
+        value = self.model.argument(replace(entry, key=op.key)) if has_value else None
+        if value is not None and op.value is None:
+            self.recorder.amend(op.process, value)
+        elif value not in (None, op.value):
+            raise self._mismatch(
+                entry, f"{op.f} {format_value(value)}", f"{op.f} {format_value(op.value)}"
+            )
+
+    def _mismatch(self, entry: Entry, answered: str, called: str) -> BadHistory:
+        line = self.source.line(self.since[entry.process].at)
+        return BadHistory(
+            f"{format_process(entry.process)} gets a response to {answered}, "
+            f"but its call in line {line} is {called}"
+        )
+
+    def _outcome(self, entry: Entry) -> str:
+        """Return the entry's type, such as "ok" or "fail". In Porcupine mode, return "no" for a
+        `cas` that completed but whose comparison failed.
+        """
+        compared = entry.f == "cas" and isinstance(entry.value, tuple) and not entry.error
+        return "no" if self.porcupine and entry.type == "fail" and compared else entry.type

@@ -1,0 +1,108 @@
+"""Parses Jepsen's logs: `history.txt`, `jepsen.log` and its terminal output.
+
+    0 :invoke :write 1
+    2026-01-02 03:04:05,678{GMT} INFO [jepsen worker 0] jepsen.print: 0 :info :write 1 timed out
+
+Text before the process and after the value is ignored, except that a timestamp counts as `:time`.
+All other lines are skipped and counted.
+
+Source  jepsen.print and jepsen.store, which write these lines.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Hashable, Iterator
+
+from playground.formats.jepsen.edn import first_form
+from playground.formats.jepsen.entries import TYPES, Entry, clipped
+from playground.formats.jepsen.places import Source
+from playground.text.errors import BadInput, nearest, unknown
+
+_PROCESS = r"(?<![^\s\])])(?!:type\b)([^\s{}()\[\]\"]+)[^\S\n]+"
+_OPERATION = re.compile(
+    rf"{_PROCESS}:({'|'.join(TYPES)})[^\S\n]+:([^\s:,{{}}()\[\]\"]+)(?!\S)", re.I
+)
+_ALMOST = re.compile(r"(?:^[^\S\n]*|(?<!\S))(\d+|:nemesis)[^\S\n]+:([\w-]+)(?!\S)")
+_MAP = r"[\[({#]"
+_LOGGED = re.compile(rf"(?mi)^(?![^\S\n]*{_MAP}).*?{_OPERATION.pattern}")
+_BRACKETED = re.compile(rf"(?mi)^[^\S\n]*\[[^\[\]{{}}\n]*\].*?{_OPERATION.pattern}")
+_FIRST_MAP = re.compile(
+    r"(?mi)^[^\S\n]*[\[(]?\s*(?:#[\w.]+[^\S\n]*)?\{"
+    rf"(?=[^{{}}]*?[:\"]type[\s:\"]+(?:{'|'.join(TYPES)})\b)"
+)
+_CALL_AS_MAP = re.compile(r'\{.*[:"]type[\s:"]+invoke\b.*\}\s*$')
+_STAMP = re.compile(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?")
+_COLOUR = re.compile(r"\x1b\[[\d;]*m")
+
+
+def without_colours(string: str) -> str:
+    """Replace terminal colour codes with spaces, so that offsets stay the same."""
+    return _COLOUR.sub(lambda code: " " * len(code[0]), string)
+
+
+def is_log(string: str) -> bool:
+    """Return whether the text is a Jepsen log: a logged operation comes before the first EDN map.
+
+    A later map does not count, because logs also print the test's configuration as a map.
+    """
+    logged = _LOGGED.search(string) or _BRACKETED.search(string) or _ALMOST.match(string)
+    first_map = _FIRST_MAP.search(string)
+    return logged is not None and (first_map is None or logged.start() < first_map.start())
+
+
+def from_log(source: Source, skipped: list[int]) -> Iterator[Entry]:
+    """Yield the entries of a log, and append the offsets of other lines to `skipped`."""
+    at = 0
+    for line in source.text.split("\n"):
+        found = _OPERATION.search(line)
+        if found is not None:
+            if found[1] not in (":nemesis", "nemesis"):
+                yield _entry(source, found, at)
+        elif line.strip():
+            _no_operation(source, line, at)
+            skipped.append(at)
+        at += len(line) + 1
+
+
+def _entry(source: Source, found: re.Match[str], at: int) -> Entry:
+    process, kind, f = found[1], found[2].lower(), found[3]
+    value, end = _value(source, kind, at + found.end(), at + len(found.string))
+    stamp = _STAMP.search(found.string, 0, found.start())
+    return Entry(
+        int(process) if process.isdecimal() and len(process) < 20 else process,
+        kind,
+        f,
+        value,
+        None,
+        at,
+        time=stamp[0] if stamp else None,
+        error=bool(source.text[end : at + len(found.string)].strip()),
+    )
+
+
+def _value(source: Source, kind: str, at: int, end: int) -> tuple[Hashable, int]:
+    """Return the value and its end offset. After `:fail` or `:info` it may be free text."""
+    try:
+        return first_form(source, at, end)
+    except BadInput:
+        if kind in ("invoke", "ok"):
+            raise
+        return None, at
+
+
+def _no_operation(source: Source, line: str, at: int) -> None:
+    """Raise BadInput if the line looks like a malformed operation."""
+    if _CALL_AS_MAP.match(line):
+        raise source.bad("this operation is a map, but others are log lines; use one notation", at)
+    found = _ALMOST.search(line)
+    if found is None:
+        return
+    kind = found[2].lower()
+    if kind in TYPES:
+        raise source.bad(
+            f"expected an operation such as `0 :{kind} :read nil`, not {clipped(line.strip())}",
+            at + found.start(1),
+        )
+    if found.start() == 0 or nearest(kind, TYPES):
+        raise source.bad(unknown("type", kind, TYPES), at + found.start(2))

@@ -1,0 +1,76 @@
+"""The base class that interprets the entries of a recorded history for one type of object."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Hashable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
+
+from playground.formats.jepsen.edn import Symbol, read
+from playground.formats.jepsen.entries import Entry, name
+from playground.formats.jepsen.maps import frozen
+from playground.formats.jepsen.places import Source
+from playground.protocol.consistency.history import UNKNOWN, Operation
+from playground.protocol.consistency.objects import Keyed, Sequential
+from playground.text.errors import BadInput
+from playground.values import Map
+
+
+@dataclass
+class HistoryModel:
+    """A model defines an object's operations, and extracts their arguments and results.
+
+    entries  the whole history
+    init     the initial state that the user gave, if any: one for all keys, or a map by key
+    strict   whether a read of nil is always checked
+    """
+
+    entries: Sequence[Entry]
+    init: str | None = None
+    strict: bool = False
+    obj: Sequential[Any] = field(init=False)
+    name: ClassVar[str]
+    calls: ClassVar[tuple[str, ...]]
+    keyed: ClassVar[bool] = True
+    """Whether values may begin with a key."""
+
+    def __post_init__(self) -> None:
+        given = None if self.init is None else first_state(self.init)
+        keys = {name(e.key): e.key for e in self.entries if e.key is not None}
+        if isinstance(given, Map) and any(name(key) in keys for key in given):
+            states = ((keys.get(name(k), k), self.start(held).initial) for k, held in given.items())
+            self.obj = Keyed(Map(states), self.start(None))
+        else:
+            self.obj = self.start(given)
+
+    def start(self, init: Hashable) -> Sequential[Any]:
+        """Return the object in its initial state. `init` is None if it was omitted or nil."""
+        raise NotImplementedError
+
+    def argument(self, entry: Entry) -> Hashable:
+        """Return the argument in an invocation or response, or None if it has none."""
+        return entry.value
+
+    def result(self, entry: Entry, op: Operation) -> Any:
+        """Return the result in an `:ok` entry."""
+        return UNKNOWN
+
+    def unchecked_reads(self, op: Operation) -> int:
+        """Count the reads in a successful operation whose results constrain nothing."""
+        return int(op.f == "read" and op.result is UNKNOWN)
+
+
+def first_state(words: str) -> Hashable:
+    """Parse `--init` as EDN, JSON or a bare word, which is a string. Raises BadInput."""
+    try:
+        return frozen(json.loads(words))
+    except (ValueError, RecursionError):
+        pass
+    forms = read(Source(words, "--init"))
+    if len(forms) != 1:
+        raise BadInput(f"--init needs one value, such as 0, nil or {{:x 0}}, not {words!r}")
+    value = forms[0].value
+    return (
+        value.name if isinstance(value, Symbol) and value.name not in ("true", "false") else value
+    )

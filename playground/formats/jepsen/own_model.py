@@ -1,0 +1,137 @@
+"""User-defined models, written as a Python file:
+
+    initial = ()
+
+    def push(stack, value):
+        return (*stack, value), None
+
+    def pop(stack):
+        return (stack[:-1], stack[-1]) if stack else (stack, None)
+
+`initial` is the initial state, and states are immutable. Each function is an operation: it takes
+the state and optionally the call's `:value`, and returns the next state and the result. If the
+result is None, the response is expected to echo the call's value.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Hashable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+from playground.catalog.modules import calling, from_file
+from playground.formats.jepsen.edn import Keyword, Symbol
+from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.model import HistoryModel, first_state
+from playground.protocol.consistency.history import UNKNOWN, Invocation, Operation
+from playground.protocol.consistency.objects import Sequential
+from playground.text.errors import BadInput
+from playground.values import Map, text
+
+
+def own_model(path: str) -> type[HistoryModel]:
+    """Load a model from a Python file. Raises BadInput if the file does not define one."""
+    module = from_file(Path(path))
+    functions = {
+        name: function
+        for name, function in vars(module).items()
+        if inspect.isfunction(function)
+        and function.__module__ == module.__name__
+        and not name.startswith("_")
+    }
+    if not hasattr(module, "initial") or not functions:
+        raise BadInput(
+            f"{path} needs `initial`, the first state, and a function for each operation, such as "
+            "`def pop(state): return state[1:], state[0]`"
+        )
+    _hashable(module.initial, path, "initial")
+    passed = {name: len(inspect.signature(f).parameters) > 1 for name, f in functions.items()}
+
+    class OwnModel(HistoryModel):
+        name = module.__name__
+        calls = tuple(call.replace("_", "-") for call in functions)
+
+        def start(self, init: Hashable) -> Sequential[Any]:
+            first = module.initial if init is None and not self._starts_with_nil() else plain(init)
+            return OwnObject(first, module, functions, passed)
+
+        def _starts_with_nil(self) -> bool:
+            """Return whether `--init` is nil itself. Keys that are missing from an `--init` map
+            start with the model's `initial` instead.
+            """
+            return self.init is not None and first_state(self.init) is None
+
+        def argument(self, entry: Entry) -> Hashable:
+            return plain(entry.value) if entry.type == "invoke" else None
+
+        def result(self, entry: Entry, op: Operation) -> Any:
+            silent = entry.value is None and op.value is not None
+            if silent:  # a function that returns None answers with the call's value
+                return op.value if self.strict else UNKNOWN
+            return plain(entry.value)
+
+        def unchecked_reads(self, op: Operation) -> int:
+            return int(op.result is UNKNOWN and op.f in self._queries)
+
+        @cached_property
+        def _queries(self) -> set[str]:
+            """The names of the operations that are treated as returning a result: `read`, `get`,
+            and any operation that has an `:ok` response with a value.
+            """
+            return {"read", "get"} | {
+                e.f for e in self.entries if e.type == "ok" and e.value is not None
+            }
+
+    return OwnModel
+
+
+@dataclass(frozen=True)
+class OwnObject(Sequential[Hashable]):
+    module: ModuleType
+    functions: Mapping[str, Callable[..., Any]]
+    passed: Mapping[str, bool]
+    name = "object"
+
+    def apply(self, state: Hashable, call: Invocation) -> tuple[Hashable, Any]:
+        name = call.f.replace("-", "_")
+        arguments = (state, call.value) if self.passed[name] else (state,)
+        with calling(self.module, name):
+            found = self.functions[name](*arguments)
+        if not isinstance(found, tuple) or len(found) != 2:
+            raise BadInput(
+                f"{self.module.__file__}: {name}() must return the next state and the answer, "
+                f"not {text(found)}"
+            )
+        after, answer = found
+        _hashable(after, str(self.module.__file__), f"the state after {name}()")
+        return after, call.value if answer is None else answer
+
+
+def _hashable(state: Any, file: str, what: str) -> None:
+    try:
+        hash(state)
+    except TypeError:
+        raise BadInput(
+            f"{file}: {what} must be immutable, such as a tuple or a frozenset, not a "
+            f"{type(state).__name__}"
+        ) from None
+
+
+def plain(value: Hashable) -> Any:
+    """Convert an EDN value to plain Python. A keyword becomes its name."""
+    match value:
+        case Symbol("true") | Symbol("false"):
+            return value.name == "true"
+        case Keyword(name) | Symbol(name):
+            return name
+        case tuple():
+            return tuple(map(plain, value))
+        case frozenset():
+            return frozenset(map(plain, value))
+        case Map():
+            return Map((plain(key), plain(held)) for key, held in value.items())
+    return value

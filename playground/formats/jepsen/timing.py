@@ -1,0 +1,94 @@
+"""Determines the real-time order of a history's entries.
+
+This is usually the order of the lines. If each client wrote its lines on completion, the order
+comes from the global `:index` or from `:time`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Sequence
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from fractions import Fraction
+from itertools import pairwise
+from typing import Literal, NamedTuple
+
+from playground.formats.jepsen.edn import TaggedValue
+from playground.formats.jepsen.entries import Entry
+from playground.formats.jepsen.places import Source
+
+Order = Literal["lines", "index", "time"]
+Moment = int | float | Decimal | Fraction
+
+
+class Timed(NamedTuple):
+    """The entries, in program order for each process, with their positions in time."""
+
+    by: Order
+    entries: Sequence[Entry]
+    positions: Sequence[int]
+
+
+def timed(entries: Sequence[Entry], source: Source, coarse: bool) -> Timed:
+    """Order the entries in time. Raises BadInput if the order cannot be determined.
+
+    coarse  the times come from a logger and are often equal, so line order breaks ties
+    """
+    indexes = [e.index for e in entries if isinstance(e.index, int)]
+    if len(set(indexes)) == len(entries):
+        if _rising(indexes):
+            return Timed("lines", entries, range(len(entries)))
+        order = sorted(range(len(entries)), key=indexes.__getitem__)
+        return Timed("index", [entries[i] for i in order], range(len(entries)))
+    moments = [_moment(e.time) for e in entries]
+    known = [m for m in moments if m is not None]
+    if _rising(known):
+        return Timed("lines", entries, range(len(entries)))
+    if len(known) < len(entries):
+        lost = entries[moments.index(None)]
+        raise source.bad(
+            "the lines of this history are not in the order of their :time, and this one has none; "
+            "add it, or sort the lines",
+            lost.at,
+        )
+    return _by_time(entries, known, coarse)
+
+
+def first_out_of_time(entries: Sequence[Entry]) -> Entry | None:
+    """Return the first entry whose time is earlier than its predecessor's."""
+    known = [(moment, e) for e in entries if (moment := _moment(e.time)) is not None]
+    return next((entry for (a, _), (b, entry) in pairwise(known) if b < a), None)
+
+
+def _rising(numbers: Sequence[Moment]) -> bool:
+    return all(a <= b for a, b in pairwise(numbers))
+
+
+def _by_time(entries: Sequence[Entry], moments: Sequence[Moment], coarse: bool) -> Timed:
+    """Order by `:time`. At equal times invocations precede responses, so the operations overlap."""
+    order = sorted(range(len(entries)), key=moments.__getitem__)
+    if coarse:
+        return Timed("time", [entries[i] for i in order], range(len(entries)))
+    ranked = sorted(order, key=lambda i: (moments[i], entries[i].type != "invoke"))
+    position = {i: rank for rank, i in enumerate(ranked)}
+    return Timed("time", [entries[i] for i in order], [position[i] for i in order])
+
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+
+
+def _moment(time: Hashable) -> Moment | None:
+    """Return a numeric time unchanged, a date as microseconds, and None for anything else."""
+    if isinstance(time, TaggedValue):  # #inst "2026-01-02T03:04:05Z"
+        time = time.value
+    if isinstance(time, (int, float, Decimal, Fraction)):
+        return time
+    if not isinstance(time, str):
+        return None
+    try:
+        date = datetime.fromisoformat(time)
+    except ValueError:
+        return None
+    return ((date if date.tzinfo else date.replace(tzinfo=UTC)) - _EPOCH) // timedelta(
+        microseconds=1
+    )

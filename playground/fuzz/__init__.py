@@ -1,0 +1,13 @@
+"""The fuzzer: finds safety and liveness bugs in random runs from the current state of a session.
+
+campaign  `fuzz()`, the entry point
+workload  derives inputs from the workload and the roles
+planning  derives the rest of the plan from the protocol
+batches   runs batches here, on other cores or on a cluster
+runs/     generates the runs: strategies, faults and traitors
+finding   shrinks a failure and confirms it in the session
+liveness  runs the live schedule after the faults, and proves dead ends
+result    what `fuzz()` returns, as text and as JSON
+report    the result for the screen
+programs/ the same job for a Maelstrom program
+"""

@@ -1,0 +1,168 @@
+"""Shrinks a failure, and confirms it by replay in a session, which steps by `core.step` alone."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from copy import copy
+from dataclasses import dataclass, replace
+from typing import Literal
+
+from playground.core import Action, CannotStep
+from playground.fuzz.liveness import is_dead_end, live_run
+from playground.fuzz.runs.convergence import Stall
+from playground.fuzz.runs.fuzzer import Failure, Fuzzer
+from playground.fuzz.runs.shrinker import Shrinker
+from playground.model_checker.errors import Mismatch, SearchError, Stopped
+from playground.model_checker.traces.causality import reordered
+from playground.protocol import Property
+from playground.search.counterexample import follow, lines, narration
+from playground.session.session import Session
+from playground.session.verdicts import Blame, blame, promised
+from playground.text.english import listed
+from playground.text.property_names import verdict_phrase
+
+SHRINK_STEPS = 300_000
+"""The step budget for shrinking a failure."""
+
+
+@dataclass(frozen=True)
+class Finding:
+    """A confirmed counterexample.
+
+    trace      commands that reproduce it; `sentences` has one for each
+    minimal    shrinking ran to its end
+    session    a copy of the fuzzed session, at the end of the trace
+    varied     the failure follows inputs beyond the workload
+    """
+
+    kind: Literal["safety", "dead_end", "no_progress"]
+    property: Property
+    why: str
+    blame: Blame
+    trace: tuple[str, ...]
+    sentences: tuple[str, ...]
+    minimal: bool
+    session: Session
+    varied: bool = False
+    replayable: bool = True
+
+    def headline(self) -> str:
+        verbs = {"safety": "is violated", "dead_end": "can no longer be reached"}
+        verb = verbs.get(self.kind, "was not reached")
+        return f"{verdict_phrase(self.property, verb)}: {self.why}."
+
+    def assessment(self) -> str:
+        if self.blame.left:
+            return f"The run is outside the model: {', '.join(self.blame.left)}."
+        if not self.blame.bug:
+            return "Not a bug: this model does not guarantee the property."
+        if self.kind == "no_progress":
+            return "The run is inside the model. This is likely a bug, but not a proven dead end."
+        return "The property's assumptions hold in this run, so this is a bug."
+
+    def hints(self) -> list[str]:
+        """Return what an author can do if the protocol was never meant to handle this run."""
+        hints, down = [], sorted(self.session.world.down)
+        if not self.replayable:
+            hints.append("The program runs in real time, so a replay may turn out differently.")
+        if self.varied:
+            hints.append("The run has inputs beyond the workload; --ask restricts the inputs.")
+        if self.kind != "safety" and down:
+            name = self.property.name
+            hints.append(
+                f"If the goal may wait for {listed(down)} to recover, declare "
+                f'{name} = {name}.unless("permanent crash").'
+            )
+        return hints
+
+
+def scratch(session: Session) -> Session:
+    """Return a copy of a session that can move without affecting it."""
+    other = copy(session)
+    other.history, other.listeners = session.history.alone(), []
+    return other
+
+
+def stalls_live(session: Session, stall: Stall) -> bool:
+    """Check whether the live schedule also misses the goal."""
+    session = scratch(session)
+    follow(session, stall.faulty)
+    return live_run(session, stall) is not None
+
+
+def confirmed(
+    session: Session, fuzzer: Fuzzer, failure: Failure, progress: Callable[[int], None]
+) -> Finding:
+    """Shrink a failure and confirm it by replay. For an exception in a handler, raise Raised with
+    the shrunk run.
+    """
+    shrinker, runner = Shrinker(fuzzer, failure), fuzzer.runner
+    runner.steps, runner.poll = 0, lambda: None
+    shortest, minimal = shrinker.failing(failure.actions), False
+    if shortest is None:
+        raise SearchError("a failing run cannot be repeated; a property is not deterministic")
+    stalls, length = [shrinker.stall], len(shortest)
+
+    def poll() -> None:
+        progress(length)
+        if runner.steps > SHRINK_STEPS:
+            raise Stopped
+
+    runner.poll = poll
+    with suppress(KeyboardInterrupt, Stopped):
+        for shorter in shrinker.shrink(shortest):
+            shortest, length = shorter, len(shorter)
+            stalls.append(shrinker.stall)
+        minimal = True
+    runner.poll = lambda: None
+    if shrinker.raised is not None:
+        raise shrinker.raised
+    if failure.kind == "safety":
+        with suppress(CannotStep):  # on links with a capacity, another order may be impossible
+            shortest = shrinker.failing(reordered(runner.start, shortest)) or shortest
+        violation = _violation(scratch(session), failure.name, shortest, minimal)
+        return replace(violation, varied=fuzzer.plan.inputs.exceeded_by(shortest))
+    # The live schedule confirmed the first stall; it may get past a shorter one.
+    for stall in reversed(stalls):
+        if stall and (found := _stall(scratch(session), stall, minimal and stall is stalls[-1])):
+            return replace(found, varied=fuzzer.plan.inputs.exceeded_by(stall.faulty))
+    raise Mismatch(f"the run that missed {failure.name} cannot be replayed")
+
+
+def _violation(session: Session, name: str, actions: tuple[Action, ...], minimal: bool) -> Finding:
+    steps = follow(session, actions)
+    broken = next((b for b in session.state.broken if b.property == name), None)
+    if broken is None:
+        raise SearchError(
+            f"{name} was violated in a run but not in its replay; is it deterministic?"
+        )
+    violated = session.protocol.property(name)
+    trace, sentences = tuple(lines(session, steps)), tuple(narration(session, steps))
+    cause = blame(session.state, violated, broken)
+    return Finding("safety", violated, broken.why, cause, trace, sentences, minimal, session)
+
+
+def _stall(session: Session, stall: Stall, minimal: bool) -> Finding | None:
+    steps = follow(session, stall.faulty)
+    trace, sentences = lines(session, steps), narration(session, steps)
+    # The retries have ruled out a lost request; a counterexample reads better without them.
+    retried = live_run(scratch(session), stall)
+    live = retried and live_run(session, stall._replace(requests=stall.requests[:1]))
+    if live is None:
+        return None
+    goal, world = stall.goal, session.world
+    left = tuple(o.breach.what for o in session.state.outside if o.breach.assumption in goal.needs)
+    dead_end = is_dead_end(world, goal)
+    return Finding(
+        "dead_end" if dead_end else "no_progress",
+        goal,
+        "the faults have stopped, and no order of messages and timeouts leads to it"
+        if dead_end
+        else f"no progress in {live.steps:,} steps after the faults stopped",
+        Blame(promised(world.rules.model, goal) and not left, tuple(dict.fromkeys(left))),
+        (*trace, *(line.command for line in live.lines)),
+        (*sentences, *(line.sentence for line in live.lines)),
+        minimal,
+        session,
+    )

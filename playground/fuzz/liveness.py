@@ -1,0 +1,86 @@
+"""Confirms a stall with the live schedule, and tries to prove that it is a dead end."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from playground.core import World
+from playground.core.world import in_flight_indices
+from playground.fuzz.runs.convergence import Stall
+from playground.model_checker.engine import run
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds
+from playground.protocol import Property
+from playground.search.counterexample import spelled
+from playground.session.live import LiveSchedule, Steady
+from playground.session.session import Session
+
+STEPS = 1_000
+"""Steps of the live schedule after each round of requests."""
+
+PROOF = Bounds(states=3_000)
+
+
+class Line(NamedTuple):
+    command: str
+    sentence: str
+
+
+class LiveRun(NamedTuple):
+    """A live run that missed its goal. `steps` counts the steps since the goal last held."""
+
+    lines: list[Line]
+    steps: int
+
+
+def live_run(session: Session, stall: Stall) -> LiveRun | None:
+    """Continue a session whose faults have stopped.  Return None if it reaches the goal."""
+    lines: list[Line] = []
+
+    def say(command: str, sentence: str) -> None:
+        session.say(command)
+        lines.append(Line(command, sentence))
+
+    for flight in session.state.in_flight():
+        if flight.held:
+            say(f"release {flight.name}", "A held message is released.")
+    since, reached = session.state.step, False
+    for number, requests in enumerate(((), *stall.requests)):
+        for ask in requests:
+            if session.refusal(command := spelled(session, ask)) is None:
+                say(command, f"{ask.pid} gets a new request.")
+        steps, reached = _settle(session, stall.goal)
+        if reached and number:
+            return None
+        if reached:
+            since = session.state.step
+        if steps:
+            outcome = "holds" if reached else "is not reached"
+            sentence = f"The live schedule runs without faults, and {stall.goal.name} {outcome}."
+            lines.append(Line(f"run live {steps}", sentence))
+    return None if reached else LiveRun(lines, session.state.step - since)
+
+
+def _settle(session: Session, goal: Property) -> tuple[int, bool]:
+    """Return how many steps the live schedule took, and whether it reached the goal."""
+    steady = Steady()
+    live = LiveSchedule(
+        session.properties, session.seed, lambda s: goal.name in s.goals or steady(s)
+    )
+    steps, reached = 0, False
+    while steps < STEPS and (action := live.next(session.state)) is not None:
+        session.history.do(action)
+        steps += 1
+        # Where traffic never ends, the goal may hold only now and then.
+        reached |= steps > STEPS // 2 and goal.name in session.state.goals
+    return steps, reached or goal.name in session.state.goals
+
+
+def is_dead_end(world: World, goal: Property) -> bool:
+    """Check by exhaustive search that no order of messages and timers reaches the goal."""
+    never = Property(goal.name, "always", lambda system: not goal(system), sees=goal.sees)
+    model = world.rules.model
+    # Unlimited duplicates only add runs, and they make retransmissions finite.
+    counts_messages = model.fifo or model.capacity or in_flight_indices(goal.sees)
+    copies = bool(world.timers) and model.timing == "async" and not counts_messages
+    return run(world, [never], Faults(), PROOF, copies=copies).complete

@@ -1,0 +1,108 @@
+"""Derives what the fuzzer may do from a session."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import cache
+
+from playground.core import Ask, Corrupt, Envelope
+from playground.core.assumptions import counted, tolerated_traitors
+from playground.fuzz.runs.inputs import Inputs
+from playground.fuzz.runs.limits import Limits
+from playground.fuzz.runs.plan import Plan
+from playground.fuzz.runs.workload_goals import with_workload_goals
+from playground.fuzz.workload import varied
+from playground.model_checker.start import narrowed
+from playground.protocol import Pid, Property, System
+from playground.search.inputs import asks
+from playground.search.traitors import forgeable, unlisted
+from playground.session.live import needs_perfect_detector
+from playground.session.session import Session
+from playground.session.verdicts import promised
+
+
+@dataclass(frozen=True)
+class Scope:
+    """What to fuzz.
+
+    asks        inputs that may each come once; None for the protocol's workload
+    vary        also repeat and vary the inputs
+    properties  names; by default all that the model promises
+    """
+
+    asks: tuple[Ask, ...] | None = None
+    vary: bool = True
+    properties: tuple[str, ...] = ()
+    seed: int = 0
+
+
+def plan(session: Session, scope: Scope) -> Plan:
+    world = session.world
+    properties = _properties(session, scope.properties)
+    properties += tuple(
+        _stays_reached(p) for p in properties if p.kind == "eventually" and p.lasting
+    )
+    workload = asks(session) if scope.asks is None else scope.asks
+    inputs = Inputs(workload)
+    if scope.vary:
+        inputs = varied(session, workload, [*workload, *asks(session)])
+    honest = [pid for pid in counted(world) if pid not in world.corrupt | world.rules.memory]
+    traitors = {
+        pid: list(session.protocol.strategies(type(world.nodes[pid])).values())
+        for pid in (honest if tolerated_traitors(world) else ())
+    }
+
+    @cache
+    def forgeries(corrupt: frozenset[Pid]) -> Sequence[Envelope]:
+        listed = forgeable(session, tuple(Corrupt(pid) for pid in sorted(corrupt)))
+        derived = unlisted(session, corrupt, listed)
+        # The listed forgeries are more targeted, so they are repeated to get most of the draws.
+        return listed * (1 + 3 * len(derived) // max(len(listed), 1)) + derived
+
+    # Unlike a search, a run can compare histories step by step, which `narrowed` would refuse.
+    start = narrowed(world, tuple(replace(p, kind="always") for p in properties))
+    perfect = (
+        needs_perfect_detector(session.properties) or "synchrony" in world.rules.model.provides
+    )
+    made = Plan(start, properties, inputs, perfect, traitors, forgeries)
+    return with_workload_goals(made) if scope.vary and not scope.properties else made
+
+
+def _properties(session: Session, names: Sequence[str]) -> tuple[Property, ...]:
+    if names:
+        return tuple(session.protocol.property(name) for name in names)
+    model = session.world.rules.model
+    left = {each.breach.assumption for each in session.state.outside}
+    return tuple(
+        p
+        for p in session.properties
+        if promised(model, p) and not (p.kind == "eventually" and p.needs & left)
+    )
+
+
+def _stays_reached(goal: Property) -> Property:
+    """Return a safety property that a lasting goal stays reached, as a session requires."""
+
+    def check(before: System, after: System) -> bool:
+        return bool(goal(after) or not goal(before))
+
+    return replace(goal, kind="between", check=check, each=None)
+
+
+def faults(limits: Limits) -> list[str]:
+    """Name the kinds of fault that runs may have."""
+    model = limits.model
+    crashes = limits.crashes or limits.byzantine or len(limits.counted) < len(limits.processes)
+    kinds = {
+        "delays": model.timing != "rounds",
+        "reordering": not model.fifo,
+        "message loss": "lossy" in model.links,
+        "duplicates": "duplicating" in model.links,
+        "crashes": crashes,
+        "recoveries": crashes and model.recovery,
+        "oracle reports": limits.takers,
+        "clock drift": model.drift,
+        "Byzantine nodes": limits.byzantine,
+    }
+    return [kind for kind, allowed in kinds.items() if allowed]

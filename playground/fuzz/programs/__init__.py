@@ -1,0 +1,1 @@
+"""Fuzzing of Maelstrom programs, whose runs are too slow to branch."""

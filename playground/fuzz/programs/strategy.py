@@ -1,0 +1,183 @@
+"""Generates random runs of a program.
+
+A run only goes forward, so no process ever replays a history.  As in Maelstrom, faults only affect
+the links between nodes.  A partition appears as the loss of single messages, which shrinks better.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from random import Random
+
+from playground.core import (
+    Ask,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Envelope,
+    Fire,
+    Recover,
+    undeliverable,
+)
+from playground.core.choices import options
+from playground.maelstrom.clients import Client
+from playground.maelstrom.node import Node, Wake
+from playground.maelstrom.run import Run
+from playground.maelstrom.workloads.base import Workload
+from playground.protocol import Pid
+
+BURST = 60
+"""Deliveries in a row, at most."""
+
+
+class Strategy:
+    """A run has phases.  Each has a partition, and a node that gets most requests and timeouts."""
+
+    def __init__(
+        self,
+        run: Run,
+        workload: Workload,
+        random: Random,
+        asks: Sequence[Ask] | None,
+    ) -> None:
+        """`asks` replace the workload's random requests."""
+        self._run, self._workload, self._random = run, workload, random
+        self._asks = None if asks is None else list(asks)
+        self._model = run.world.rules.model
+        self._nodes = [node.pid for node in run.world.all(Node)]
+        self._clients = {client.node: client.pid for client in run.world.all(Client)}
+        lossy, duplicating = (link in self._model.links for link in ("lossy", "duplicating"))
+        self._partitions = random.choice([0, 0.9, 0.9, 0.9]) * lossy
+        self._loss = random.choice([0, 0, 0, 0.1, 0.3]) * lossy
+        self._duplication = random.choice([0.1, 0.3]) * duplicating
+        self._delay = random.choice([0, 0.3, 0.3, 0.5])
+        self._concurrency = random.choice([0, 0, 0.5, 0.9])
+        self._isolated: set[Pid] = set()
+        self._delayed: set[Envelope] = set()
+        self._sorted: set[Envelope] = set()  # messages whose fate has been drawn
+
+    def play(self, phases: int) -> None:
+        """Raises Violated, and CannotStep."""
+        focus = ""
+        for _ in range(phases):
+            previous = focus
+            focus = self._random.choice([n for n in self._nodes if n != focus] or self._nodes)
+            self._phase(focus, previous)
+        while self._asks:
+            self._request(focus)
+            self._burst()
+
+    def _phase(self, focus: Pid, previous: Pid) -> None:
+        random, others = self._random, [pid for pid in self._nodes if pid != focus]
+        self._isolated = set()
+        if others and random.random() < self._partitions:
+            random.shuffle(others)
+            if random.random() < 0.6:  # a former leader
+                others.sort(key=lambda pid: pid != previous)
+            minority = others[: max(len(others) // 2, 1)]
+            self._isolated = {focus} if random.random() < 0.15 else set(minority)
+        if self._model.crashes and random.random() < 0.4:
+            self._restart(random.choice(self._nodes))
+        if self._asks is None and self._run.world.timers and random.random() < 0.8:
+            self._establish(focus)
+        for _ in range(random.randint(0, 2)):
+            self._wake(focus)
+            self._burst()
+        for _ in range(random.randint(1, 3)):
+            self._request(focus if random.random() < 0.8 else random.choice(self._nodes))
+            while random.random() < self._concurrency * 0.7:
+                self._burst(random.randint(0, 3))
+                self._request(random.choice(self._nodes))
+            self._burst()
+            for _ in range(3):
+                if self._is_waiting(focus) or random.random() < 0.2:
+                    self._wake(focus if random.random() < 0.9 else random.choice(self._nodes))
+                    self._burst()
+        self._delayed = {e for e in self._run.in_flight if self._is_still_delayed(e)}
+        self._burst()
+
+    def _establish(self, node: Pid) -> None:
+        """Time a node out until it answers a probe, without delays.  That makes it the leader, if
+        there are leaders, and shows what it has lost."""
+        run, delay, self._delay = self._run, self._delay, 0
+        for _ in range(3):
+            self._wake(node)
+            self._burst()
+            if self._clients[node] in run.world.down:
+                break
+            self._choose()
+            run.apply(Ask(self._clients[node], self._workload.probe))
+            self._burst()
+            if self._is_waiting(node):
+                self._wake(node)
+                self._burst()
+            if self._workload.is_answered(run.operations[-1]):
+                break
+        self._delay = delay
+
+    def _is_still_delayed(self, envelope: Envelope) -> bool:
+        return envelope in self._delayed and self._random.random() < 0.2
+
+    def _is_waiting(self, node: Pid) -> bool:
+        return self._run.client(self._clients[node]).waiting
+
+    def _request(self, node: Pid) -> None:
+        run = self._run
+        self._choose()
+        if self._asks is None:
+            ops = run.operations
+            request = self._workload.generate(self._random, len(ops) + 1, ops)
+            ask = Ask(self._clients[node], request)
+        elif self._asks:
+            ask = self._asks.pop(0)
+        else:
+            return
+        if ask.pid not in run.world.down:
+            run.apply(ask)
+
+    def _wake(self, node: Pid) -> None:
+        if (node, Wake()) in self._run.world.timers:
+            self._run.apply(Fire(node, Wake()))
+
+    def _restart(self, node: Pid) -> None:
+        if not self._run.world.down:
+            self._run.apply(Crash(node))
+            self._run.apply(Recover(node, False))
+
+    def _choose(self) -> None:
+        while self._run.world.choosing:
+            self._run.apply(Fire(*self._random.choice(options(self._run.world))))
+
+    def _burst(self, steps: int = BURST) -> None:
+        """Deliver what is not delayed, mostly oldest first."""
+        run, random = self._run, self._random
+        for _ in range(steps):
+            self._choose()
+            for envelope in [e for e in run.in_flight if e not in self._sorted]:
+                self._draw_fate(envelope)
+            ready = [
+                envelope
+                for envelope in run.in_flight
+                if envelope not in self._delayed and undeliverable(run.world, envelope) is None
+            ]
+            if not ready:
+                return
+            envelope = random.choice(ready) if random.random() < self._concurrency else ready[0]
+            if run.world.network.count(envelope) == 1:  # an equal message may be sent again
+                self._sorted.discard(envelope)
+            run.apply(Deliver(envelope))
+        self._choose()
+
+    def _draw_fate(self, envelope: Envelope) -> None:
+        run, lot = self._run, self._random.random
+        ends = {envelope.src, envelope.dst}
+        if ends.issubset(self._nodes):
+            if len(ends & self._isolated) == 1 or lot() < self._loss:
+                run.apply(Drop(envelope))
+                return
+            if lot() < self._duplication:
+                run.apply(Duplicate(envelope))
+            if lot() < self._delay:
+                self._delayed.add(envelope)
+        self._sorted.add(envelope)

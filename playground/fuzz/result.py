@@ -1,0 +1,146 @@
+"""The result of fuzzing: as text, as JSON, and as a file."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Literal
+
+from playground.catalog.scenario import ScenarioStep
+from playground.fuzz.finding import Finding
+from playground.fuzz.runs.fuzzer import Effort
+from playground.search.save_run import HOLDS, NO_BUG, regression_test
+from playground.session.playback.save import as_scenario, script, write
+from playground.session.session import Session
+from playground.text.english import listed
+from playground.text.errors import BadInput
+from playground.text.property_names import full_titles
+from playground.text.writing import write_text
+
+Reason = Literal["seconds", "steps", "interrupt"]
+
+_REACHED = 'run.verdicts[{name!r}] == "reached"'
+
+
+@dataclass(frozen=True)
+class FuzzResult:
+    """The result of a fuzzing campaign.
+
+    session  the state from which the runs began
+    stopped  why it stopped without a violation
+    seconds  the time until it stopped or found the violation
+    faults   the kinds of fault that the model allows
+    checked  the properties checked; `workload_goals` only in runs without further inputs
+    """
+
+    session: Session
+    violation: Finding | None
+    stopped: Reason | None
+    seed: int
+    effort: Effort
+    seconds: float
+    workers: int
+    faults: tuple[str, ...]
+    checked: tuple[str, ...]
+    workload_goals: tuple[str, ...]
+    complaints: tuple[str, ...] = ()
+
+    def check(self) -> FuzzResult:
+        """Raise AssertionError with the counterexample, if there is one."""
+        __tracebackhide__ = True  # pytest shows the line that called it
+        if self.violation is not None:
+            raise AssertionError(str(self))
+        if self.complaints:
+            raise AssertionError(" ".join(self.complaints))
+        return self
+
+    def __str__(self) -> str:
+        if self.violation is None:
+            return f"No violation found. {self.summary()}"
+        steps = (f"  {n}. {line}" for n, line in enumerate(self.violation.trace, 1))
+        return "\n".join(
+            [
+                self.violation.headline(),
+                self.violation.assessment(),
+                *steps,
+                *self.violation.hints(),
+            ]
+        )
+
+    @property
+    def unchecked(self) -> list[str]:
+        return [p.name for p in self.session.properties if p.name not in self.checked]
+
+    def summary(self) -> str:
+        effort = self.effort
+        counts = {
+            "run": effort.runs,
+            "step": effort.steps,
+            "liveness check": effort.liveness_checks,
+        }
+        work = listed([f"{n:,} {noun}{'s' * (n != 1)}" for noun, n in counts.items()])
+        workers = f" on {self.workers} workers" if self.workers > 1 else ""
+        return f"{work} in {self.seconds:.1f} s{workers}, seed {self.seed}."
+
+    def coverage(self) -> list[str]:
+        """Return sentences about what was and was not checked."""
+        titles = full_titles(self.session.properties)
+        done, left = ([titles[name] for name in names] for names in (self.checked, self.unchecked))
+        checked = listed(done) if done else "only that no handler raises an exception"
+        skipped = [f"Not checked: {listed(left)}."] if left else []
+        limited = [
+            f"{name} was checked with the workload alone, because further requests violate it even "
+            f"without faults. To see how, pass --property {name}."
+            for name in self.workload_goals
+        ]
+        return [f"Checked: {checked}.", *limited, *skipped]
+
+    def report(self) -> dict[str, Any]:
+        """Return the output of `playground fuzz --json`."""
+        found = self.violation
+        return {
+            "verdict": "violation" if found else "bounded",
+            "stopped": self.stopped,
+            "seed": self.seed,
+            **vars(self.effort),
+            "seconds": round(self.seconds, 3),
+            "workers": self.workers,
+            "faults": list(self.faults),
+            "checked": list(self.checked),
+            "not_checked": self.unchecked,
+            "workload_goals": list(self.workload_goals),
+            **({"complaints": list(self.complaints)} if self.complaints else {}),
+            "violation": found
+            and {
+                "property": found.property.name,
+                "label": found.property.label,
+                "kind": found.kind,
+                "why": found.why,
+                "bug": found.blame.bug,
+                "minimal": "1-minimal" if found.minimal else "long",
+                "outside": found.session.outside(),
+                "trace": list(found.trace),
+            },
+        }
+
+    def save(self, path: str | Path) -> None:
+        """Write the counterexample as a pytest test (.py) or as a scenario.  Raises BadInput."""
+        found, path = self.violation, Path(path)
+        if found is None:
+            raise BadInput("the fuzzer found no run to save")
+        name = found.property.name
+        if path.suffix.lower() == ".py":
+            trace, claim = found.trace, NO_BUG if found.blame.bug else HOLDS
+            if found.kind != "safety":  # a fixed protocol may need more steps than this one took
+                trace, claim = (*trace, "finish"), _REACHED
+            write_text(
+                regression_test(self.session, trace, name, found.why, claim, path, "fuzz"), path
+            )
+            return
+        title = f"How {name} of {self.session.protocol.name} is violated"
+        scenario = as_scenario(found.session, title, f"Found by fuzzing: {found.headline()}")
+        before = script(self.session)
+        scenario.step = [ScenarioStep(do=before)] if before or not found.trace else []
+        for line, sentence in zip(found.trace, found.sentences, strict=True):
+            scenario.step.append(ScenarioStep(say=sentence, do=[line]))
+        write(scenario, path)

@@ -1,0 +1,116 @@
+"""Decides which actions stay inside the model, for both the strategies and the shrinker.
+
+`core.assumptions.breaches` makes the same decision after the fact, and every counterexample is
+replayed against it. The core has no rules for oracles; those here match the live schedule.
+"""
+
+from __future__ import annotations
+
+from playground.core import Action, Ask, Crash, Drop, Duplicate, Elapse, Envelope, Forge, Recover
+from playground.core.assumptions import counted, tolerated_traitors
+from playground.core.world import in_flight_indices
+from playground.fuzz.runs.plan import Plan
+from playground.model_checker.walks.runner import Run
+from playground.protocol import Input, Pid
+from playground.protocol.detector import Accuse, Appoint, Clear
+from playground.protocol.membership import NewView
+from playground.protocol.roles import stack, taker
+
+
+def _survives_reboots(plan: Plan) -> bool:
+    """Return whether the protocol should stay safe across a reboot, as stable fields indicate.
+    Paxos with two acceptors tolerates no crash, but only its progress depends on that.
+    """
+    model = plan.start.rules.model
+    if model.byzantine or not model.recovery:
+        return False
+    goals = {p.name for p in plan.properties if p.kind == "eventually"}
+    if any("crash bound" in p.needs for p in plan.properties if p.name not in goals):
+        return False
+    return any(part.stable_fields for node in plan.start.nodes.values() for _, part in stack(node))
+
+
+class Limits:
+    """The fault model of a plan.
+
+    counted    the nodes whose faults count towards the model's bounds
+    crashes    how many of them may be down at once
+    byzantine  how many of them may be traitors
+    replays    a message that was delivered may arrive again at any later time
+    takers     the nodes that accept each kind of oracle report
+    """
+
+    def __init__(self, plan: Plan) -> None:
+        start = plan.start
+        self.plan = plan
+        self.model = start.rules.model
+        self.processes = [pid for pid in start.rules.pids if pid not in start.rules.memory]
+        self.counted = frozenset(counted(start)).intersection(self.processes)
+        self.byzantine = tolerated_traitors(start)
+        self.crashes = self.model.crashes or int(_survives_reboots(plan))
+        model, rules = self.model, start.rules
+        noticed = (
+            model.fifo
+            or model.capacity
+            or model.makes("synchrony")
+            or in_flight_indices(rules.observed)
+        )
+        self.replays = "duplicating" in model.links and not (noticed or rules.memory)
+        self.takers: dict[type[Input], list[Pid]] = {
+            kind: pids
+            for kind in (Appoint, Accuse, Clear, NewView)
+            if (pids := [p for p in self.processes if taker(start.nodes[p], kind) is not None])
+        }
+
+    def allows(self, run: Run, action: Action) -> bool:
+        return self._in_model(run, action) and run.enabled(action)
+
+    def _in_model(self, run: Run, action: Action) -> bool:
+        match action:
+            case Ask(pid, _, then) if then and run.body(pid).program:
+                return False  # the client would abandon its remaining inputs, such as an unlock
+            case Ask(pid, asked):
+                return self._may_ask(run, pid, asked)
+            case Crash(pid):
+                return self._may_crash(run, pid)
+            case Recover():
+                return self.model.recovery
+            case Drop(e):
+                return self.may_lose(run, e)
+            case Duplicate(e):
+                return "duplicating" in self.model.links or e.src in run.corrupt
+            case Forge(e):
+                linked = self.model.graph is None or e.dst in self.model.graph.get(e.src, ())
+                return e.src in run.corrupt and linked and not self.plan.start.rules.accesses(e)
+            case Elapse(by) if self.model.delay is not None:
+                due = run.until_due()
+                return due is None or by <= due
+        return True
+
+    def may_lose(self, run: Run, e: Envelope) -> bool:
+        unsent = self.model.timing == "rounds" and e.src in run.down
+        return "lossy" in self.model.links or e.src in run.corrupt or unsent
+
+    def _may_crash(self, run: Run, pid: Pid) -> bool:
+        # One crash point at a time: the notation cannot cut one step short at two nodes.
+        if pid not in self.processes or any(run.body(p).crash_point is not None for p in run.pids):
+            return False
+        down = len((run.down | {pid}) & self.counted - run.corrupt)
+        spare = max(0, self.byzantine - len(run.corrupt & self.counted))
+        survivors = len(self.processes) - len(run.down) - 1
+        return down <= self.crashes + spare and (survivors > 0 or self.model.recovery)
+
+    def _may_ask(self, run: Run, pid: Pid, asked: Input) -> bool:
+        if any(
+            asked in (ask.input, *ask.then) for ask in self.plan.inputs.workload if ask.pid == pid
+        ):
+            return True
+        fallible = pid in self.takers.get(Clear, ()) and not self.plan.perfect_detector
+        match asked:
+            case Accuse(who):
+                return who != pid and (fallible or who in run.down)
+            case Clear(who):
+                return who != pid and (fallible or who not in run.down)
+            case NewView(members):
+                return bool(run.down) and list(members) == run.up() and pid == members[0]
+        return asked.leaves_while(run.up()) is None

@@ -1,0 +1,29 @@
+"""What the fuzzer may do to a protocol, and what it checks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from playground.core import Envelope, World
+from playground.fuzz.runs.inputs import Inputs
+from playground.protocol import Pid, Property, Role
+
+
+@dataclass(frozen=True)
+class Plan:
+    """The configuration of a fuzzing campaign. The faults are those of the model of `start`.
+
+    perfect_detector  the oracle may suspect only crashed nodes
+    traitors          the nodes that may be corrupted, each with its strategies, silence first
+    forgeries         returns the prepared forgeries for a set of traitors
+    workload_goals    names of the goals that are expected only in runs without further inputs
+    """
+
+    start: World
+    properties: tuple[Property, ...]
+    inputs: Inputs
+    perfect_detector: bool
+    traitors: Mapping[Pid, Sequence[type[Role]]]
+    forgeries: Callable[[frozenset[Pid]], Sequence[Envelope]]
+    workload_goals: frozenset[str] = frozenset()

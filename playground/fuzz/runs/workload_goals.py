@@ -1,0 +1,57 @@
+"""Detects goals that describe the outcome of the workload, such as "the log is a, b".
+
+Any further request puts such a goal out of reach, which is not a bug in the protocol.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from random import Random
+
+from playground.fuzz.runs.adversary import Adversary
+from playground.fuzz.runs.convergence import settle, stall
+from playground.fuzz.runs.inputs import Inputs, Request
+from playground.fuzz.runs.limits import Limits
+from playground.fuzz.runs.plan import Plan
+from playground.model_checker.errors import Raised
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.walks.runner import Run, Runner
+from playground.model_checker.walks.safety import Checker, Violated
+
+PROBES = 3
+"""The number of requests that are tried ahead of the workload."""
+
+
+def with_workload_goals(plan: Plan) -> Plan:
+    """Mark the lasting goals that a fault-free run reaches only without further requests."""
+    runner = Runner(Behaviour(plan.start, trusting=True))
+    plain = replace(plan, inputs=Inputs(plan.inputs.workload))
+    probes = (None, *plan.inputs.repeats[-PROBES:])
+    names = frozenset(
+        p.name
+        for p in plan.properties
+        if p.kind == "eventually"
+        and p.lasting
+        and any(_misses(runner, plan, p.name, first) for first in probes)
+        and not _misses(runner, plain, p.name, None)
+    )
+    # The check that a goal stays reached has the goal's name, and would apply to every run.
+    kept = tuple(p for p in plan.properties if p.kind == "eventually" or p.name not in names)
+    return replace(plan, properties=kept, workload_goals=names)
+
+
+def _misses(runner: Runner, plan: Plan, name: str, first: Request | None) -> bool:
+    """Return whether a fault-free run that starts with this request misses or loses the goal."""
+    checker = Checker(runner.behaviour, [p for p in plan.properties if p.name == name])
+    run, limits = Run(runner, checker), Limits(plan)
+    try:
+        if first is not None:
+            adversary = Adversary(run, limits, Random(0))
+            adversary.request(first)
+            if run.model.timing != "rounds":  # there the workload must precede round 1
+                settle(adversary, checker.goals)
+        return stall(run, limits) is not None
+    except Violated:
+        return True
+    except Raised:
+        return False  # the random runs report it, with a shrunk counterexample

@@ -1,0 +1,240 @@
+"""Clients, and the history of their operations that the checkers read."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from functools import lru_cache
+from typing import Any, ClassVar, Literal
+
+from playground.maelstrom.errors import excerpt
+from playground.maelstrom.messages import Body, JsonMessage, body_of, from_body
+from playground.maelstrom.node import Misbehaved
+from playground.protocol import Decision, Input, Map, Message, Output, Pid, Record, Role, stable
+from playground.protocol.display import Pane, describe, label_as
+from playground.protocol.observations import Told, trace
+from playground.protocol.replies import answers, no_reply, one_at_a_time
+from playground.values import replace
+
+ERRORS = {
+    0: "timeout",
+    1: "node-not-found",
+    10: "not-supported",
+    11: "temporarily-unavailable",
+    12: "malformed-request",
+    13: "crash",
+    14: "abort",
+    20: "key-does-not-exist",
+    21: "key-already-exists",
+    22: "precondition-failed",
+    30: "txn-conflict",
+}
+
+DEFINITE = frozenset(ERRORS) - {0, 13}
+"""After these errors an operation never takes effect.  After any other, it may."""
+
+
+@one_at_a_time
+class Request(Input):
+    """A request of a workload.  Its fields are the keys of its message, without a final `_`."""
+
+    __type__: ClassVar[str]
+
+    def body(self) -> Body:
+        fields = zip(self.names(), self, strict=True)
+        return {"type": self.__type__, **{name.rstrip("_"): value for name, value in fields}}
+
+    def result(self, reply: Body) -> Any:
+        """Extract the result from a successful reply.  Raises ValueError if it is malformed."""
+        return None
+
+
+def field(reply: Body, key: str, what: str = "", valid: Callable[[Any], bool] | None = None) -> Any:
+    """Return a field of a reply.  Raises ValueError unless it is `what` it should be."""
+    if key not in reply:
+        raise ValueError(f'has no "{key}"')
+    if valid is not None and not valid(reply[key]):
+        raise ValueError(f'needs {what} as "{key}"')
+    return reply[key]
+
+
+def is_integer(value: Any) -> bool:
+    return type(value) is int
+
+
+def is_array(value: Any) -> bool:
+    return isinstance(value, tuple)
+
+
+@no_reply
+class GiveUp(Input):
+    """Declare that the cluster has had enough time, so the client's last request is its final one.
+
+    `finish` does this when the answer is still missing or stale, or the messages never stop.
+    """
+
+    storm: bool = False
+
+
+@answers(Request)
+class Ok(Decision):
+    result: Any
+
+
+@answers(Request, refusal=True)
+class Failed(Decision):
+    error: str
+
+
+class LateReply(Output):
+    """The outcome of an abandoned request, which `later_requests` others have followed."""
+
+    later_requests: int
+    code: int | None
+    result: Any
+
+
+label_as(Ok, lambda ok: "" if ok.result is None else describe(ok.result))
+label_as(Failed, lambda failed: failed.error)
+label_as(GiveUp, lambda _: "")
+
+
+class Client(Role):
+    """Sends requests to one node.  A new request abandons the previous one, as a timeout would."""
+
+    node: Pid
+    life: int = stable(0)
+    count: int = 0
+    pending: Map[int, Request] = Map()
+
+    __hidden__ = frozenset({"life", "count", "pending"})
+
+    @property
+    def waiting(self) -> bool:
+        return self.count in self.pending
+
+    def recover(self) -> None:
+        """Skip the message ids of the previous life, whose replies may still arrive."""
+        self.life += 1
+        self.count = self.life * 10**6
+
+    def submit(self, request: Request) -> None:
+        self.count += 1
+        self.pending |= {self.count: request}
+        self.send(from_body({**request.body(), "msg_id": self.count}), to=self.node)
+
+    def give_up(self, storm: bool) -> None:
+        """The checkers see this in the history."""
+
+    def __receive__(self, src: Pid, message: Message) -> None:
+        if not isinstance(message, JsonMessage):
+            return
+        reply = body_of(message)
+        number: Any = reply.get("in_reply_to")
+        if not is_integer(number):
+            self._complain(src, message, 'has no integer "in_reply_to"')
+        elif number in self.pending:
+            request, self.pending = self.pending[number], self.pending.without(number)
+            try:
+                self._complete(number, request, reply)
+            except ValueError as error:
+                self._complain(src, message, str(error))
+
+    def _complete(self, number: int, request: Request, reply: Body) -> None:
+        code, result, expected = None, None, f"{request.__type__}_ok"
+        if reply.get("type") == "error":
+            code = field(reply, "code", "an integer", is_integer)
+        elif reply.get("type") == expected:
+            result = request.result(reply)
+        else:
+            raise ValueError(f"should be {expected} or error")
+        if number != self.count:
+            self.output(LateReply(self.count - number, code, result))
+        elif code is None:
+            self.output(Ok(result))
+        else:
+            self.output(Failed(error_name(code)))
+
+    def _complain(self, src: Pid, message: JsonMessage, what: str) -> None:
+        shown = excerpt(describe(message))
+        self.output(Misbehaved(f"got `{shown}` from {src}, which {what}"))
+
+    def __pane__(self) -> Pane:
+        waits = describe(self.pending[self.count]) if self.waiting else ""
+        return Pane(f"client of {self.node}", waits=waits)
+
+
+def error_name(code: int) -> str:
+    return ERRORS.get(code, f"error {code}")
+
+
+def client_role(requests: Iterable[type[Request]]) -> type[Client]:
+    """Return a client role that takes these requests."""
+    role: type[Client] = type("Client", (Client,), {"__doc__": Client.__doc__})
+    role.handlers = {}
+    for kind in requests:
+        role.handlers[kind] = f"send_{kind.__type__}"
+        setattr(role, role.handlers[kind], _sender(kind))
+    role.handlers[GiveUp] = "give_up"
+    return role
+
+
+def _sender(kind: type[Request]) -> Callable[..., None]:
+    def send(self: Client, *fields: Any) -> None:
+        """Send the request to the client's node."""
+        self.submit(kind(*fields))
+
+    return send
+
+
+class Operation(Record):
+    """A request and its outcome, in Jepsen's terms: after "info" it may or may not take effect.
+
+    error               the name of the error that it was answered with
+    invoked, responded  positions in the history
+    final               the client gave up after it
+    """
+
+    client: Pid
+    request: Any
+    invoked: int
+    responded: int | None = None
+    outcome: Literal["ok", "fail", "info"] = "info"
+    result: Any = None
+    error: str = ""
+    final: bool = False
+
+    def precedes(self, other: Operation) -> bool:
+        return self.responded is not None and self.responded < other.invoked
+
+
+history = trace(Request, Ok, Failed, LateReply, GiveUp)
+
+_DEFINITE_NAMES = frozenset(map(error_name, DEFINITE))
+
+
+@lru_cache(maxsize=16)
+def operations(told: Told) -> tuple[Operation, ...]:
+    """Pair the requests of a history with their outcomes."""
+    found: list[Operation] = []
+    indices: dict[Pid, list[int]] = {}
+    for position, (pid, event) in enumerate(told):
+        own = indices.setdefault(pid, [])
+        if isinstance(event, Request):
+            own.append(len(found))
+            found.append(Operation(pid, event, position))
+        elif isinstance(event, GiveUp):
+            if own and not event.storm:
+                found[own[-1]] = replace(found[own[-1]], final=True)
+        elif own:
+            index = own[-1 - event.later_requests if isinstance(event, LateReply) else -1]
+            found[index] = _answered(found[index], event, position)
+    return tuple(found)
+
+
+def _answered(op: Operation, event: Ok | Failed | LateReply, position: int) -> Operation:
+    if isinstance(event, Ok) or (isinstance(event, LateReply) and event.code is None):
+        return replace(op, responded=position, outcome="ok", result=event.result)
+    error = event.error if isinstance(event, Failed) else error_name(event.code or 0)
+    if error in _DEFINITE_NAMES:
+        return replace(op, responded=position, outcome="fail", error=error)
+    return replace(op, error=error)

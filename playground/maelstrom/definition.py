@@ -1,0 +1,187 @@
+"""Combines a program and a workload into a module that looks like a protocol file."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from math import ceil, sqrt
+from types import ModuleType
+from typing import Any, Literal
+
+from playground.maelstrom import sources
+from playground.maelstrom.clients import (
+    Client,
+    Failed,
+    GiveUp,
+    LateReply,
+    Ok,
+    client_role,
+    history,
+)
+from playground.maelstrom.messages import from_body
+from playground.maelstrom.node import Alarm, Misbehaved, Node, Wake
+from playground.maelstrom.reactions import Program
+from playground.maelstrom.services import SERVICES, Answer
+from playground.maelstrom.workloads import WORKLOADS
+from playground.maelstrom.workloads.base import NEEDS, History, Workload, checker, first_clash
+from playground.protocol import (
+    Ask,
+    Map,
+    Model,
+    Nodes,
+    Pid,
+    Property,
+    System,
+    Verdict,
+    always,
+    outputs,
+)
+from playground.protocol.display import describe
+from playground.protocol.model import Link
+
+MAX_NODES = 25
+
+Topology = Literal["grid", "line", "total", "tree"]
+
+misbehaviour = outputs(Misbehaved)
+
+
+@always(sees=[misbehaviour], needs=NEEDS)
+def well_behaved(system: System) -> Verdict:
+    """Every node keeps running, and follows Maelstrom's protocol."""
+    return first_clash(sorted(f"{pid} {what.how}" for pid, what in system.seen(misbehaviour)))
+
+
+@always(sees=[history], needs=NEEDS)
+def quiescent(system: System) -> Verdict:
+    """Messages do not cause further messages for ever."""
+    return first_clash(
+        "the nodes keep answering each other without any timeout or request (a message storm)"
+        for _, event in system.told(history)
+        if event == GiveUp(storm=True)
+    )
+
+
+def availability(workload: Workload) -> Property:
+    def available(ops: History) -> Verdict:
+        """Once the faults have stopped, every node answers requests."""
+        return first_clash(
+            f"after the faults stopped, {op.client} still got {op.error or 'no answer'} "
+            f"for {describe(op.request)}"
+            for op in ops
+            if op.final and not workload.is_answered(op)
+        )
+
+    return checker(available)
+
+
+def neighbours(nodes: tuple[Pid, ...], shape: Topology) -> Map[Pid, tuple[Pid, ...]]:
+    side = ceil(sqrt(len(nodes)))
+
+    def linked(low: int, high: int) -> bool:
+        match shape:
+            case "grid":
+                return high - low == side or (high - low == 1 and high % side != 0)
+            case "line":
+                return high - low == 1
+            case "tree":
+                return low == (high - 1) // 2
+            case "total":
+                return True
+
+    return Map(
+        (pid, tuple(other for j, other in enumerate(nodes) if i != j and linked(*sorted((i, j)))))
+        for i, pid in enumerate(nodes)
+    )
+
+
+@cache
+def _client_role(workload: str) -> type[Client]:
+    """Return the client role of a workload.  Pickle finds it here by its qualified name."""
+    role = client_role(WORKLOADS[workload].requests)
+    role.__module__, role.__qualname__ = __name__, "Client_" + re.sub(r"\W", "_", workload)
+    globals()[role.__qualname__] = role
+    return role
+
+
+class ProgramProtocol(ModuleType):
+    """Has the attributes of a protocol file: setup, model, workload, roles and properties."""
+
+    def __init__(self, program: Program, requests: Workload) -> None:
+        mode = ", in real time and forward only" * (program.language == "native")
+        super().__init__(
+            "program",
+            f"{program}: {requests.name}{mode}\n\n"
+            "A Maelstrom program runs on every node. A node's clock stands still until you fire a "
+            "timer: Alarm runs it to the next deadline, and Wake until the node sends a message. "
+            "`finish` stops all faults, lets the cluster settle, and checks every node.",
+        )
+        self.__file__ = str(program.path)
+        self.program, self.requests = program, requests
+        self._client = _client_role(requests.name)
+        for kind in requests.requests:
+            fields = dict.fromkeys(name.rstrip("_") for name in (*kind.names(), "msg_id"))
+            program.kinds[type(from_body({"type": kind.__type__, **fields}))] = None
+        members: list[Any] = [
+            *(Node, self._client, *SERVICES.values()),
+            *(*requests.requests, GiveUp, Ok, Failed, LateReply, Misbehaved, Alarm, Wake, Answer),
+            *(*requests.properties, availability(requests), well_behaved, quiescent),
+            *requests.pictures,
+        ]
+        vars(self).update((f"member_{index}", member) for index, member in enumerate(members))
+
+    def setup(
+        self,
+        nodes: int = 3,
+        services: str = "auto",
+        topology: Topology = "grid",
+        loss: bool = True,
+        duplicates: bool = False,
+        crashes: bool = False,
+        real_time: bool = False,
+        seed: int = 0,
+    ) -> Nodes:
+        """Each node has one client. `services` is auto (those that the source names), none, all,
+        or names joined by +. `loss`, `duplicates` and `crashes` are the faults that the program
+        should tolerate. `real_time` runs it without virtual time, and so only forward."""
+        if not 1 <= nodes <= MAX_NODES:
+            raise ValueError(f"nodes must be from 1 to {MAX_NODES}")
+        # Maelstrom counts from 0, whatever its documents say, and programs rely on that.
+        names, clients = (tuple(f"{letter}{i}" for i in range(nodes)) for letter in "nc")
+        wanted = self._services(services)
+        allowed: dict[Link, bool] = {"lossy": loss, "duplicating": duplicates, "reordering": True}
+        model = Model(
+            links=tuple(link for link, on in allowed.items() if on),
+            crashes=int(crashes),
+            partitions="drop" if loss else "hold",
+        )
+        layout = neighbours(names, topology) if self.requests.topology else None
+        real_time = real_time or self.program.language == "native"
+        others = frozenset((*clients, *wanted))
+        return [
+            *(
+                Node(pid, self.program, names, others, layout, seed, real_time, model)
+                for pid in names
+            ),
+            *map(self._client, clients, names),
+            *(SERVICES[name](name, frozenset((*names, *clients))) for name in wanted),
+        ]
+
+    def _services(self, wanted: str) -> tuple[str, ...]:
+        known = tuple(SERVICES)
+        if wanted == "auto":
+            return sources.mentioned(self.program.path, known)
+        names = {"none": (), "all": known}.get(wanted, tuple(wanted.split("+")))
+        for name in names:
+            if name not in known:
+                choices = f"auto, none, all, or some of {'+'.join(known)}"
+                raise ValueError(f"unknown service {name!r}; choose {choices}")
+        return tuple(dict.fromkeys(names))
+
+    def model(self, nodes: Nodes) -> Model:
+        first = nodes[0]
+        assert isinstance(first, Node)
+        return first.model
+
+    def workload(self, nodes: Nodes) -> list[Ask]:
+        return [("c0", self.requests.example)]

@@ -1,0 +1,209 @@
+"""The role of a node that runs a program."""
+
+from __future__ import annotations
+
+from itertools import islice
+
+from playground.maelstrom.errors import CannotRun, excerpt
+from playground.maelstrom.logs import log_entries
+from playground.maelstrom.messages import JsonMessage, body_of, from_body, line_of
+from playground.maelstrom.process import SECOND, WAKE_LIMIT, Stimulus, Wait
+from playground.maelstrom.reactions import SETUP_CLIENT, Origin, Past, Program
+from playground.maelstrom.services import SERVICES
+from playground.protocol import Instant, Map, Message, Model, Output, Pid, Role, Timer, stable, upon
+from playground.protocol.display import Pane, describe, label_as
+
+UNIT = SECOND // 10
+"""One unit of the live schedule's nominal time."""
+
+NEVER = 10**9
+"""The nominal duration of Wake, which keeps the live schedule from firing it."""
+
+LOG_ENTRIES = 500
+
+
+class Alarm(Timer):
+    """Run the node's clock to its next deadline."""
+
+
+class Wake(Timer):
+    """Run the node's clock until it sends a message."""
+
+
+class Misbehaved(Output):
+    """A node broke Maelstrom's protocol, or stopped running."""
+
+    how: str
+
+
+label_as(Misbehaved, lambda output: output.how)
+
+
+def seconds(micros: int) -> str:
+    return f"{micros / SECOND:.3f} s"
+
+
+class Node(Role):
+    """Passes messages and timeouts to a program, and sends what it prints."""
+
+    program: Program
+    node_ids: tuple[Pid, ...]
+    others: frozenset[Pid]  # clients and services
+    topology: Map[Pid, tuple[Pid, ...]] | None
+    seed: int
+    real_time: bool
+    model: Model
+
+    life: int = stable(0)
+    past: Past | None = None
+    awaited: str = ""  # the set-up message that it has yet to acknowledge
+    backlog: tuple[str, ...] = ()  # requests of clients that wait for the end of the set-up
+    answer: JsonMessage | None = None  # its last message to a client
+    failure: str = ""
+
+    __hidden__ = frozenset(__annotations__)  # the pane and the log say more
+
+    @property
+    def stopped(self) -> bool:
+        return self.past is None or self.past.reaction.fatal
+
+    @property
+    def clock(self) -> int:
+        return self.past.reaction.clock if self.past else 0
+
+    @property
+    def deadline(self) -> int | None:
+        return self.past.reaction.deadline if self.past else None
+
+    def start(self) -> None:
+        self._boot()
+        if self.failure:
+            raise CannotRun(self.failure)
+
+    def recover(self) -> None:
+        self.life += 1
+        self._boot()
+
+    def __receive__(self, src: Pid, message: Message) -> None:
+        if not isinstance(message, JsonMessage) or self.stopped:
+            return
+        line = line_of(src, self.pid, message)
+        if self.awaited and src in self.others and src not in SERVICES:
+            self.backlog += (line,)
+        else:
+            self._run(line)
+
+    @upon(Alarm)
+    def alarm(self) -> None:
+        """Run the clock to the next deadline."""
+        self._run(Wait.DEADLINE)
+
+    @upon(Wake)
+    def wake(self) -> None:
+        """Run the clock until the program sends a message."""
+        self._run(Wait.OUTPUT)
+
+    def _boot(self) -> None:
+        self.past = self.program.root(Origin(self.pid, self.seed, self.life, self.real_time))
+        self._set_up("init", node_id=self.pid, node_ids=self.node_ids)
+
+    def _set_up(self, kind: str, **fields: object) -> None:
+        """Send a set-up message, and wait for the answer unless the program asks another node."""
+        self.awaited = kind
+        request = from_body({"type": kind, "msg_id": 1 if kind == "init" else 2, **fields})
+        asked_others = self._run(line_of(SETUP_CLIENT, self.pid, request))
+        while self.awaited == kind and not (asked_others or self.failure):
+            if self.deadline is None or self.clock > WAKE_LIMIT:
+                # Unflushed output is only detected in a program that has no deadline.
+                undetected = self.real_time or self.deadline is not None
+                hint = "; is stdout flushed after each message?" if undetected else ""
+                self._fail(f"did not answer {kind} with {kind}_ok{hint}{self._last_words()}")
+            else:
+                asked_others = self._run(Wait.OUTPUT)
+
+    def _last_words(self) -> str:
+        entry = next(log_entries(self.past), "")
+        return f" (its log ends with `{excerpt(entry, 200)}`)" if entry else ""
+
+    def _run(self, stimulus: Stimulus) -> bool:
+        """Return whether the program sent a message to another node."""
+        assert self.past is not None
+        had_timers = self.deadline is not None
+        self.past = self.past.after(stimulus)
+        messages, failure = self.past.output
+        if failure:
+            self._fail(failure)
+        if had_timers or self.deadline is not None:
+            self._set_timers()
+        sent = [self._route(dst, message) for dst, message in messages if dst != SETUP_CLIENT]
+        for dst, message in messages:
+            if dst == SETUP_CLIENT and self.awaited and not self.stopped:
+                self._acknowledged(message)
+        return any(sent)
+
+    def _route(self, dst: Pid, message: JsonMessage) -> bool:
+        if dst in self.node_ids or dst in self.others:
+            self.send(message, to=dst)
+            if dst in self.others and dst not in SERVICES:
+                self.answer = message
+            return True
+        if dst in SERVICES:
+            self._fail(f"sent to {dst}, which is not running; add --set services={dst}")
+        else:
+            self._fail(f"sent {type(message).__name__} to `{excerpt(dst)}`, which is not a node")
+        return False
+
+    def _acknowledged(self, message: JsonMessage) -> None:
+        body, kind = body_of(message), self.awaited
+        if body.get("type") != f"{kind}_ok":
+            self._fail(f"answered {kind} with {excerpt(describe(message), 120)}")
+        elif body.get("in_reply_to") != (1 if kind == "init" else 2):
+            self._fail(f"sent {kind}_ok without the request's msg_id as in_reply_to")
+        elif kind == "init" and self.topology is not None:
+            self._set_up("topology", topology=self.topology)
+        else:
+            backlog, self.backlog, self.awaited = self.backlog, (), ""
+            for line in backlog:
+                if not self.stopped:
+                    self._run(line)
+
+    def _set_timers(self) -> None:
+        if self.deadline is None:
+            self.cancel_timer(Alarm())
+            self.cancel_timer(Wake())
+        else:
+            self.set_timer(Alarm(), after=Instant(max(self.deadline - self.clock, UNIT), UNIT))
+            self.set_timer(Wake(), after=NEVER)
+
+    def _fail(self, how: str) -> None:
+        if not self.failure or self.stopped:
+            self.failure = f"{self.pid} {how}"
+            self.output(Misbehaved(how))
+
+    def __log__(self) -> list[str]:
+        return list(islice(log_entries(self.past), LOG_ENTRIES))
+
+    def __note__(self, before: Node) -> str:
+        if before.stopped:
+            return "" if before.past is None else "the program has stopped, and ignores it"
+        if self.past is before.past:
+            return f"it waits until {self.pid} has answered {self.awaited}"
+        assert self.past is not None
+        if isinstance(self.past.stimulus, Wait):
+            return f"its clock runs to {seconds(self.clock)}"
+        return "" if any(self.past.output) else "it sends nothing"
+
+    def __pane__(self) -> Pane:
+        status = "real time, forward only" if self.real_time else str(self.program)
+        if self.past is not None and self.stopped:
+            status = "STOPPED"
+        elif self.awaited:
+            status = f"in {self.awaited}"
+        deadline = "" if self.deadline is None else seconds(self.deadline)
+        return Pane(
+            status,
+            log=next(log_entries(self.past), ""),
+            clock=seconds(self.clock) if self.past else "",
+            deadline="unknown" if self.real_time else deadline,
+            answer=describe(self.answer) if self.answer else "",
+        )

@@ -1,0 +1,350 @@
+"""One running program, and its reaction to a line of input or to the passing of time.
+
+A shim and its process talk over a socket.  The shim reports "DEADLINE UNFLUSHED" when every thread
+waits, and continues when it reads "NOW BYTES": the virtual time, and the length of stdin so far.
+Times are in microseconds, and a deadline of -1 means none.
+"""
+
+from __future__ import annotations
+
+import os
+import select
+import signal
+import socket
+import subprocess
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from enum import Enum
+from time import monotonic
+
+from playground.maelstrom.children import spawn
+from playground.maelstrom.errors import CannotRun, Fatal, excerpt
+from playground.values import Record
+
+SECOND = 1_000_000
+
+DELIVERY = 1_000
+"""Time that a delivery takes, so that timestamps in milliseconds differ."""
+
+POLLING, POLLING_SLICE = 20_000, 100_000
+"""A node whose next deadline is nearer than POLLING gets up to a slice of time in one step."""
+
+WAKE_LIMIT = 10 * SECOND
+
+CHUNK = 4096
+"""Bytes of input that are written at once.  Any pipe holds that much."""
+
+LOG_KEPT = 16_384
+"""Bytes of stderr that are kept of one reaction."""
+
+
+@dataclass
+class Limits:
+    """What a single reaction may use."""
+
+    cpu_seconds: float = 3
+    blocked_seconds: float = 3
+    messages: int = 2_000
+    output_bytes: int = 4_000_000
+
+
+LIMITS = Limits()
+
+
+class Wait(Enum):
+    """Lets a node's clock run."""
+
+    DEADLINE = "to its next deadline"
+    OUTPUT = "until it sends a message"
+
+
+Stimulus = str | Wait
+
+
+class Reaction(Record):
+    """What a program did.
+
+    lines     its complete lines on stdout
+    clock     its time afterwards
+    deadline  when it wants to run again
+    failure   how it misbehaved, as a phrase; after a `fatal` failure it no longer runs
+    """
+
+    lines: tuple[str, ...] = ()
+    log: str = ""
+    clock: int = 0
+    deadline: int | None = None
+    failure: str = ""
+    fatal: bool = False
+
+
+class Process:
+    """The pipes of a child process.  Subclasses decide when a reaction has ended."""
+
+    def __init__(
+        self, command: Sequence[str], environment: Mapping[str, str], shared: Sequence[int] = ()
+    ) -> None:
+        pipe = subprocess.PIPE
+        try:
+            self._child = spawn(
+                command, env=environment, pass_fds=shared, stdin=pipe, stdout=pipe, stderr=pipe
+            )
+        except OSError as error:
+            raise CannotRun(f"{command[0]} cannot be started: {error.strerror}") from None
+        streams = self._child.stdin, self._child.stdout, self._child.stderr
+        self._streams = [stream for stream in streams if stream]
+        self._stdin, self._stdout, self._stderr = (stream.fileno() for stream in self._streams)
+        for stream in self._streams:
+            os.set_blocking(stream.fileno(), False)
+        self._unsent, self._output, self._log = bytearray(), bytearray(), bytearray()
+        self._pipes = select.poll()
+        for fd in (self._stdout, self._stderr):
+            self._pipes.register(fd, select.POLLIN)
+        self._written = 0
+        self._clock = 0
+        self._deadline: int | None = None
+        self._unflushed = False
+
+    def react(self, stimulus: Stimulus) -> Reaction:
+        failure, fatal = "", False
+        try:
+            if isinstance(stimulus, Wait):
+                self._wait(stimulus)
+            else:
+                self._unsent += stimulus.encode() + b"\n"
+                self._deliver()
+        except Fatal as error:
+            failure, fatal, self._deadline = str(error), True, None
+            self.close()
+        *lines, self._output = self._output.split(b"\n")
+        log, self._log = self._log.decode(errors="replace"), bytearray()
+        texts = tuple(line.decode(errors="replace") for line in lines)
+        failure = failure or self._unfinished()
+        return Reaction(texts, log, self._clock, self._deadline, failure, fatal)
+
+    def _deliver(self) -> None:
+        raise NotImplementedError
+
+    def _wait(self, how: Wait) -> None:
+        raise NotImplementedError
+
+    def _unfinished(self) -> str:
+        """Describe output that is stuck: without a deadline, nothing will complete it."""
+        if self._deadline is not None:
+            return ""
+        if self._unflushed:
+            return "wrote to stdout without flushing it; flush after each message"
+        if self._output:
+            start = excerpt(self._output[:200].decode(errors="replace"))
+            return f"wrote to stdout without ending the line: {start}"
+        return ""
+
+    def _write(self) -> bool:
+        """Write a chunk of input, unless the program has stopped reading."""
+        try:
+            count = os.write(self._stdin, self._unsent[:CHUNK])
+        except (BlockingIOError, BrokenPipeError):
+            return False
+        del self._unsent[:count]
+        self._written += count
+        return True
+
+    def _collect(self, milliseconds: float = 0) -> None:
+        """Read what arrives on stdout and stderr within this time.  Raises Fatal."""
+        for fd, _ in self._pipes.poll(milliseconds):
+            if fd in (self._stdout, self._stderr) and not self._read(fd):
+                if fd == self._stdout:
+                    raise self._exited()
+                self._pipes.unregister(fd)  # a program may send its log elsewhere
+
+    def _read(self, fd: int) -> bool:
+        """Return False at the end of the stream."""
+        try:
+            data = os.read(fd, 1 << 16)
+        except BlockingIOError:
+            return True
+        if fd == self._stderr:
+            self._log += data
+            if len(self._log) > LOG_KEPT:
+                self._log[:-LOG_KEPT] = "…".encode()
+        else:
+            self._output += data
+            self._check_output()
+        return bool(data)
+
+    def _check_output(self) -> None:
+        if len(self._output) < LIMITS.messages:
+            return
+        if self._output.count(b"\n") > LIMITS.messages:
+            failure = f"sent over {LIMITS.messages:,} messages in one step (a message storm)"
+        elif len(self._output) > LIMITS.output_bytes:
+            failure = f"wrote over {LIMITS.output_bytes / 1e6:g} MB to stdout in one step"
+        else:
+            return
+        self._output.clear()
+        raise Fatal(f"{failure} and was stopped")
+
+    def _exited(self) -> Fatal:
+        try:
+            status = self._child.wait(LIMITS.blocked_seconds)
+        except subprocess.TimeoutExpired:
+            return Fatal("closed its output and was stopped")
+        self._read(self._stdout)
+        self._read(self._stderr)
+        how = f"exited with status {status}"
+        if status < 0:
+            how = f"was killed by a signal ({signal.strsignal(-status)})"
+        cause = _cause(self._log.decode(errors="replace"))
+        return Fatal(f"{how}: {excerpt(cause, 160)}" if cause else how)
+
+    def close(self) -> None:
+        self._child.kill()
+        self._child.wait()
+        for stream in self._streams:
+            stream.close()
+
+
+def _cause(log: str) -> str:
+    """Pick the line of a log that most likely explains an exit; stack traces are indented."""
+    lines = [line for line in log.splitlines() if line[:1].strip()]
+    telling = [line for line in lines if any(w in line for w in ("Error", "panic:", "fatal"))]
+    return (telling or lines or [""])[-1]
+
+
+class VirtualProcess(Process):
+    """A program with a shim.  It only runs during `react`."""
+
+    def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
+        self._control, theirs = socket.socketpair()
+        with theirs:
+            fd = theirs.fileno()
+            try:
+                super().__init__(command, {**environment, "PLAYGROUND_FD": str(fd)}, [fd])
+            except CannotRun:
+                self._control.close()
+                raise
+        self._started = False
+        self._reports = select.poll()
+        for poll in (self._reports, self._pipes):
+            poll.register(self._control, select.POLLIN)
+
+    def _deliver(self) -> None:
+        if not self._started:
+            self._started = True
+            self._await_rest()
+        self._write()
+        self._run_until(self._clock + DELIVERY)
+        while self._unsent and self._write():
+            self._run_until(self._clock)
+
+    def _wait(self, how: Wait) -> None:
+        if self._deadline is None:
+            return
+        limit = self._deadline
+        if how is Wait.OUTPUT:
+            limit += WAKE_LIMIT
+        elif self._deadline - self._clock < POLLING:
+            limit = self._clock + POLLING_SLICE
+        watch = _Watch(self._child.pid)  # a program may compute a lot at every deadline
+        while (deadline := self._deadline_until(limit)) is not None:
+            if self._unsent:
+                self._write()
+            self._run_until(max(deadline, self._clock + DELIVERY))
+            if b"\n" in self._output or watch.is_spent():
+                return
+
+    def _deadline_until(self, limit: int) -> int | None:
+        return self._deadline if self._deadline is not None and self._deadline <= limit else None
+
+    def _run_until(self, time: int) -> None:
+        self._clock = time
+        with suppress(OSError):  # the process has exited, which the next read reports
+            self._control.send(b"%d %d\n" % (time, self._written))
+        self._await_rest()
+
+    def _await_rest(self) -> None:
+        if not self._reports.poll(2):  # most reactions are short, and fit into the pipes
+            watch = _Watch(self._child.pid)
+            while not self._reports.poll(0):
+                self._collect(100)
+                watch.check()
+        try:
+            deadline, unflushed = map(int, self._control.recv(64).split())
+        except (OSError, ValueError):
+            raise self._exited() from None
+        self._deadline, self._unflushed = None if deadline < 0 else deadline, bool(unflushed)
+        self._collect()
+
+    def close(self) -> None:
+        super().close()
+        self._control.close()
+
+
+class _Watch:
+    """Stops a reaction that never ends.  It goes by processor time, so a busy machine is fine."""
+
+    INTERVAL = 0.25
+
+    def __init__(self, pid: int) -> None:
+        self._pid = pid
+        self._sampled = self._active = monotonic()
+        self._first: float | None = None
+        self._latest = 0.0
+
+    def is_spent(self) -> bool:
+        """Has the process used up its processor time?"""
+        now = monotonic()
+        if now - self._sampled > self.INTERVAL:
+            import psutil  # most sessions never get here
+
+            self._sampled = now
+            with suppress(psutil.Error):
+                process = psutil.Process(self._pid)
+                used = sum(process.cpu_times()[:2])
+                if used > self._latest or process.status() != psutil.STATUS_SLEEPING:
+                    self._active = now
+                self._first, self._latest = used if self._first is None else self._first, used
+        return self._first is not None and self._latest - self._first > LIMITS.cpu_seconds
+
+    def check(self) -> None:
+        if self.is_spent():
+            seconds = f"{LIMITS.cpu_seconds:g} s"
+            raise Fatal(
+                f"computed for {seconds} without waiting (an endless loop?) and was stopped"
+            )
+        if self._sampled - self._active > LIMITS.blocked_seconds:
+            raise Fatal(
+                "blocked in a call that virtual time does not cover and was stopped; "
+                "try --set real_time=true"
+            )
+
+
+class RealTimeProcess(Process):
+    """A program without a shim.  It keeps running, and a pause in its output ends a reaction."""
+
+    QUIET, REPLY, LONGEST = 0.02, 0.1, 0.5
+    WAITS = ((Wait.DEADLINE, 0.1), (Wait.OUTPUT, 2.0))
+
+    def __init__(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
+        super().__init__(command, environment)
+        self._began = monotonic()
+
+    def _deliver(self) -> None:
+        self._listen(self.REPLY)
+
+    def _wait(self, how: Wait) -> None:
+        self._listen(dict(self.WAITS)[how])
+
+    def _listen(self, seconds: float) -> None:
+        end = monotonic() + seconds
+        latest = end + self.LONGEST
+        while (left := min(end, latest) - monotonic()) > 0:
+            while self._unsent and self._write():
+                end = max(end, monotonic() + self.REPLY)
+            length = len(self._output)
+            self._collect(1 if self._unsent else left * 1000)
+            if len(self._output) > length:
+                end = monotonic() + self.QUIET
+        self._clock = int((monotonic() - self._began) * SECOND)
+        self._deadline = self._clock + int(self.REPLY * SECOND)

@@ -1,0 +1,288 @@
+"""A program as a function from its history of inputs to its next reaction.
+
+Every reaction is remembered, so undo and redo need no process.  A new input goes to the process
+that has had exactly the same history.  If there is none, a new process replays that history.
+"""
+
+from __future__ import annotations
+
+import atexit
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import cached_property
+from hashlib import blake2b
+from itertools import zip_longest
+from pathlib import Path
+from typing import Any
+from zlib import crc32
+
+from playground import consent
+from playground.maelstrom import runtimes, sources
+from playground.maelstrom.errors import CannotRun, excerpt
+from playground.maelstrom.messages import JsonMessage, parse_line
+from playground.maelstrom.process import (
+    Process,
+    Reaction,
+    RealTimeProcess,
+    Stimulus,
+    VirtualProcess,
+    Wait,
+)
+from playground.protocol import Pid
+from playground.values import Record
+
+MAX_PROCESSES = 40
+"""Processes that are kept.  Beyond that, the least recently used one is stopped."""
+
+EPOCH, LIFETIME = 1_700_000_000, 3_600
+"""The Unix time at which a node first starts, and how much later each restart is."""
+
+SETUP_CLIENT = "c99"
+"""The sender of `init` and `topology`."""
+
+_processes: dict[Past, Process] = {}
+_latest: dict[Path, Program] = {}
+
+
+class Origin(Record):
+    """The start of one life of a node."""
+
+    pid: Pid
+    seed: int
+    life: int
+    real_time: bool
+
+
+class Program:
+    """A program on disk, as it was when it was loaded.  Raises BadInput without consent.
+
+    kinds   the classes of the messages seen so far
+    counts  of process starts, replayed inputs and new inputs
+    """
+
+    def __init__(self, path: Path) -> None:
+        consent.require(path)
+        self.path = path
+        self.language = runtimes.language_of(path)
+        self.fingerprint = sources.fingerprint(path)
+        self.kinds: dict[type[JsonMessage], None] = {}
+        self.counts = Counter[str]()
+        self._roots: dict[Origin, Past] = {}
+        self._commands: dict[bool, list[str]] = {}
+        self._spares: dict[Origin, Process] | None = None
+        _latest[path] = self
+
+    def __repr__(self) -> str:
+        return self.path.name
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _unpickled_program, (self.path,)
+
+    def root(self, origin: Origin) -> Past:
+        if origin not in self._roots:
+            self._roots[origin] = Past(self, origin, None, "", Reaction())
+        return self._roots[origin]
+
+    @contextmanager
+    def prefetching(self) -> Iterator[None]:
+        """Keep the next process of each node starting up on another core, for repeated runs."""
+        spares = self._spares = {}
+        try:
+            yield
+        finally:
+            self._spares = None
+            for process in spares.values():
+                process.close()
+
+    def start(self, origin: Origin) -> Process:
+        self.counts["starts"] += 1
+        if self._spares is None or origin.real_time or origin.life:
+            return self._spawn(origin)
+        process = self._spares.pop(origin, None) or self._spawn(origin)
+        self._spares[origin] = self._spawn(origin)
+        return process
+
+    def _spawn(self, origin: Origin) -> Process:
+        shimmed = not origin.real_time
+        if shimmed not in self._commands:
+            self._commands[shimmed] = runtimes.command_for(self.path, self.language, shimmed)
+        seed = crc32(f"{origin.pid} {origin.seed} {origin.life}".encode())
+        environment = runtimes.environment(seed, EPOCH + origin.life * LIFETIME)
+        kind = VirtualProcess if shimmed else RealTimeProcess
+        return kind(self._commands[shimmed], environment)
+
+    def stop(self) -> None:
+        """Stop the program's processes.  Its histories stay valid."""
+        for past in [past for past in _processes if past.program is self]:
+            _processes.pop(past).close()
+
+
+def _unpickled_program(path: Path) -> Program:
+    return _latest.get(path) or Program(path)
+
+
+class Past:
+    """The inputs that a node has had, and its reactions: a path in a tree of histories."""
+
+    def __init__(
+        self,
+        program: Program,
+        origin: Origin,
+        parent: Past | None,
+        stimulus: Stimulus,
+        reaction: Reaction,
+    ) -> None:
+        self.program, self.origin, self.parent = program, origin, parent
+        self.stimulus, self.reaction = stimulus, reaction
+        self.length: int = parent.length + 1 if parent else 0
+        self.children: dict[Stimulus, Past] = {}
+        name = f"{parent.digest} {stimulus}" if parent else repr(origin)
+        self.digest: str = blake2b(name.encode(), digest_size=8).hexdigest()
+
+    def __repr__(self) -> str:
+        return f"history_{self.digest}"
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        steps = [(past.stimulus, past.reaction) for past in self.path()]
+        return _unpickled_past, (self.program, self.origin, steps)
+
+    def path(self) -> list[Past]:
+        """Return the history after each input, oldest first."""
+        return list(self.backwards())[::-1]
+
+    def backwards(self) -> Iterator[Past]:
+        past = self
+        while past.parent is not None:
+            yield past
+            past = past.parent
+
+    @cached_property
+    def output(self) -> tuple[tuple[tuple[Pid, JsonMessage], ...], str]:
+        """The messages of the last reaction with their receivers, and what was wrong with it."""
+        messages, failure = [], self.reaction.failure
+        for line in filter(str.strip, self.reaction.lines):
+            try:
+                messages.append(parse_line(line, self.origin.pid))
+            except ValueError as error:
+                failure = failure or f"printed `{excerpt(line)}` to stdout, which {error}"
+        self.program.kinds.update(
+            (type(message), None) for dst, message in messages if dst != SETUP_CLIENT
+        )
+        return tuple(messages), failure
+
+    def after(self, stimulus: Stimulus) -> Past:
+        """Return the history with one more input.  Raises CannotRun."""
+        if stimulus in self.children:
+            return self.children[stimulus]
+        process = _processes.pop(self, None) or self._replayed()
+        with _closed_on_error(process):
+            child = self._child(stimulus, process.react(stimulus))
+        self.program.counts["inputs"] += 1
+        if not child.reaction.fatal:
+            _processes[child] = process
+            if len(_processes) > MAX_PROCESSES:
+                _processes.pop(next(iter(_processes))).close()
+        return child
+
+    def verify(self) -> None:
+        """Raise CannotRun unless a new process reacts in the same way."""
+        if not self.origin.real_time:
+            (self.parent if self.parent and self.reaction.fatal else self)._replayed().close()
+
+    def _child(self, stimulus: Stimulus, reaction: Reaction) -> Past:
+        if stimulus not in self.children:
+            self.children[stimulus] = Past(self.program, self.origin, self, stimulus, reaction)
+        return self.children[stimulus]
+
+    def _replayed(self) -> Process:
+        path = self.path()
+        if self.origin.real_time and not all(_is_setup(past.stimulus) for past in path):
+            raise CannotRun(
+                f"{self.program} runs in real time, so {self.origin.pid} cannot branch off from "
+                "an earlier state; redo to the end of the run, or start again"
+            )
+        process = self.program.start(self.origin)
+        with _closed_on_error(process):
+            if self.origin.real_time:
+                _repeat_setup(process, path)
+                return process
+            for past in path:
+                self.program.counts["replayed"] += 1
+                past._compare(process.react(past.stimulus))
+        return process
+
+    def _compare(self, again: Reaction) -> None:
+        first = self.reaction
+        if (again.lines, again.deadline, again.fatal) == (first.lines, first.deadline, first.fatal):
+            return
+        pid, program = self.origin.pid, self.program
+        if sources.fingerprint(program.path) != program.fingerprint:
+            raise CannotRun(f"{program} has been edited since it was opened; reload it")
+        raise CannotRun(
+            f"{program} is not deterministic: when {pid} replayed its input {self.length} "
+            f"({_describe(self.stimulus)}), it {_difference(first, again)}; "
+            "--set real_time=true runs it without replays"
+        )
+
+
+def _describe(stimulus: Stimulus) -> str:
+    if isinstance(stimulus, Wait):
+        return "a timeout"
+    return type(parse_line(stimulus, "")[1]).__name__
+
+
+def _difference(first: Reaction, again: Reaction) -> str:
+    if again.fatal:
+        return again.failure
+    for old, new in zip_longest(first.lines, again.lines, fillvalue=""):
+        if old != new:
+            same = next(i for i, pair in enumerate(zip_longest(old, new)) if pair[0] != pair[1])
+            start = max(same - 20, 0)
+            was, now = (
+                f"`{'…' * bool(start)}{excerpt(line[start:])}`" if line else "nothing"
+                for line in (old, new)
+            )
+            return f"sent {now} instead of {was}"
+    return "set a different timer"
+
+
+def _is_setup(stimulus: Stimulus) -> bool:
+    return isinstance(stimulus, Wait) or stimulus.startswith(f'{{"src":"{SETUP_CLIENT}"')
+
+
+def _repeat_setup(process: Process, path: list[Past]) -> None:
+    """Initialize a real-time process again, waiting for each answer."""
+    for past in path:
+        if not isinstance(past.stimulus, Wait):
+            reaction = process.react(past.stimulus)
+            for _ in range(5):
+                if not (reaction.lines or reaction.fatal):
+                    reaction = process.react(Wait.OUTPUT)
+            if reaction.fatal:
+                raise CannotRun(f"{past.origin.pid} {reaction.failure}")
+
+
+@contextmanager
+def _closed_on_error(process: Process) -> Iterator[None]:
+    """After an interrupt, nobody knows how much of its input a process has had."""
+    try:
+        yield
+    except BaseException:
+        process.close()
+        raise
+
+
+def _unpickled_past(
+    program: Program, origin: Origin, steps: list[tuple[Stimulus, Reaction]]
+) -> Past:
+    past = program.root(origin)
+    for stimulus, reaction in steps:
+        past = past._child(stimulus, reaction)
+    return past
+
+
+@atexit.register
+def stop_all() -> None:
+    while _processes:
+        _processes.popitem()[1].close()

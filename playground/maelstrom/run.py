@@ -1,0 +1,61 @@
+"""A run that is built one action at a time, and ends at the first violation."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from playground.core import Action, Deliver, Drop, Envelope, World, perform
+from playground.maelstrom.clients import Client, history, operations
+from playground.maelstrom.node import Node
+from playground.maelstrom.workloads.base import History
+from playground.protocol import Pid, Property
+
+
+class Violated(Exception):
+    def __init__(self, broken: Property) -> None:
+        self.property = broken
+
+
+class Run:
+    """`in_flight` is in the order of sending.  `poll` is called before each step, and may raise."""
+
+    def __init__(
+        self,
+        world: World,
+        properties: Sequence[Property] = (),
+        poll: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._poll = poll
+        self.world = world
+        self.actions: list[Action] = []
+        self.in_flight: list[Envelope] = list(world.network)
+        self._properties = properties
+
+    def apply(self, action: Action) -> None:
+        """Raises Violated, and CannotStep."""
+        self._poll()
+        before = self.world
+        step = perform(before, action)
+        self.world = step.world
+        self.actions.append(action)
+        if isinstance(action, Deliver | Drop):
+            self.in_flight.remove(action.envelope)
+        self.in_flight += [envelope for envelope in step.sent if envelope not in step.lost]
+        if self.world.ghosts is not before.ghosts:  # the properties read nothing else
+            for each in self._properties:
+                if not each(self.world):
+                    raise Violated(each)
+
+    @property
+    def operations(self) -> History:
+        return operations(self.world.told(history))
+
+    @property
+    def nodes(self) -> list[Node]:
+        """The nodes that are up and have not stopped."""
+        return [node for node in self.world.up(Node) if not node.stopped]
+
+    def client(self, pid: Pid) -> Client:
+        found = self.world.nodes[pid]
+        assert isinstance(found, Client)
+        return found

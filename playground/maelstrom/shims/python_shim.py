@@ -1,0 +1,292 @@
+"""Runs a Python program with virtual time, seeded randomness and one thread at a time.
+
+Usage: python python_shim.py PROGRAM.  It imports only the standard library, and its protocol is
+described in playground/maelstrom/process.py.
+"""
+
+import _thread
+import io
+import os
+import select
+import sys
+import time
+
+CONTROL = int(os.environ.pop("PLAYGROUND_FD"))
+SEED = int(os.environ.pop("PLAYGROUND_SEED"))
+EPOCH = int(os.environ.pop("PLAYGROUND_EPOCH")) * 10**6
+
+POLLS_AFTER_INPUT, POLLS_AFTER_TIME = 20, 4
+"""A busy loop that has polled this often is put to sleep."""
+
+real_select, real_read = select.select, os.read
+
+
+class Scheduler:
+    """Only the thread that holds the turn runs.  It passes the turn on when it has to wait."""
+
+    def __init__(self):
+        self.now = self.last_reading = self.last_activity = self.input_length = 0
+        self.polls_left = POLLS_AFTER_INPUT
+        self.waiting = []  # (is_ready, deadline, gate), oldest first
+
+    def read_clock(self):
+        """Return microseconds, never the same value twice."""
+        self.last_reading = max(self.last_reading + 1, self.now)
+        return self.last_reading
+
+    def enqueue(self, is_ready, deadline=None):
+        gate = _thread.allocate_lock()
+        gate.acquire()
+        self.waiting.append((is_ready, deadline, gate))
+        return gate
+
+    def wait(self, is_ready, seconds=None):
+        """Block until `is_ready()` or the timeout, and return which it was."""
+        if is_ready():
+            return True
+        deadline = None
+        if seconds is not None and seconds < 10**9:
+            deadline = max(self.now, self.last_reading) + int(seconds * 1e6) + 1
+        gate = self.enqueue(is_ready, deadline)
+        self.pass_turn()
+        gate.acquire()
+        return is_ready()
+
+    def pass_turn(self):
+        while True:
+            for index, (is_ready, deadline, gate) in enumerate(self.waiting):
+                if (deadline is not None and deadline <= self.now) or is_ready():
+                    del self.waiting[index]
+                    gate.release()
+                    return
+            self.rest()
+
+    def rest(self):
+        deadline = min((each for _, each, _ in self.waiting if each is not None), default=-1)
+        os.write(CONTROL, b"%d %d\n" % (deadline, deadline < 0 and has_unflushed_output()))
+        reply = real_read(CONTROL, 64)
+        if not reply:
+            os._exit(0)
+        self.now, length = map(int, reply.split())
+        self.polls_left = POLLS_AFTER_TIME
+        if length > self.input_length:
+            self.input_length, self.last_activity = length, self.now
+            self.polls_left = POLLS_AFTER_INPUT
+
+    def poll_timeout(self):
+        """Count a poll.  A busy loop sleeps for 10 ms, or for a quarter of its idle time."""
+        self.polls_left -= 1
+        return max(self.now - self.last_activity, 40_000) / 4e6 if self.polls_left < 0 else 0
+
+
+scheduler = Scheduler()
+
+
+class Stdout(io.FileIO):
+    written = 0
+
+    def write(self, data):
+        self.written += len(data)
+        scheduler.last_activity = scheduler.now
+        return super().write(data)
+
+
+class Stdin(io.RawIOBase):
+    def readable(self):
+        return True
+
+    def fileno(self):
+        return 0
+
+    def readinto(self, buffer):
+        scheduler.wait(has_input)
+        return os.readv(0, [buffer])
+
+
+raw_stdout = Stdout(1, "w", closefd=False)
+stdout = io.TextIOWrapper(io.BufferedWriter(raw_stdout), "utf-8")
+stdout.reconfigure(line_buffering=sys.stdout.write_through)  # python -u
+
+
+def has_unflushed_output():
+    before = raw_stdout.written
+    try:
+        stdout.flush()
+    except ValueError:  # the program has closed or detached it
+        return False
+    return raw_stdout.written > before
+
+
+def has_input():
+    return bool(real_select([0], [], [], 0)[0])
+
+
+def virtual_read(fd, count):
+    if fd == 0 and os.get_blocking(0):
+        scheduler.wait(has_input)
+    return real_read(fd, count)
+
+
+def virtual_select(readers, writers, errors, timeout=None, busy=True):
+    if writers:  # the playground is about to empty a full pipe
+        real_select(readers, writers, errors, 1)
+    if timeout == 0 and busy and not any(real_select(readers, writers, errors, 0)):
+        timeout = scheduler.poll_timeout()
+    if timeout != 0:
+        scheduler.wait(lambda: any(real_select(readers, writers, errors, 0)), timeout)
+    return real_select(readers, writers, errors, 0)
+
+
+def patch_io():
+    import selectors
+
+    def selector_select(readers, writers, errors, timeout=None):
+        # asyncio polls whenever it has more work to do, which is not a busy loop.
+        return virtual_select(readers, writers, errors, timeout, "asyncio" not in sys.modules)
+
+    sys.stdin = sys.__stdin__ = io.TextIOWrapper(io.BufferedReader(Stdin()), "utf-8")
+    sys.stdout = sys.__stdout__ = stdout
+    os.read, select.select = virtual_read, virtual_select
+    selectors.SelectSelector._select = staticmethod(selector_select)
+    selectors.DefaultSelector = selectors.SelectSelector
+
+
+def patch_clocks():
+    import datetime
+
+    def sleep(seconds):
+        if seconds < 0:
+            raise ValueError("sleep length must be non-negative")
+        scheduler.wait(lambda: False, seconds)
+
+    for name, base in (("time", EPOCH), ("monotonic", 0), ("perf_counter", 0)):
+        setattr(time, name, lambda base=base: (base + scheduler.read_clock()) / 1e6)
+        setattr(time, f"{name}_ns", lambda base=base: (base + scheduler.read_clock()) * 1000)
+    time.sleep = sleep
+
+    class VirtualDatetime(datetime.datetime):
+        @classmethod
+        def now(cls, tz=None):
+            return cls.fromtimestamp(time.time(), tz)
+
+        @classmethod
+        def utcnow(cls):
+            return cls.now()  # the time zone is UTC
+
+    datetime.datetime = VirtualDatetime
+
+
+def patch_randomness():
+    import random
+
+    source, seed_with = random.Random(SEED + 1), random.Random.seed
+
+    def seed(self, a=None, version=2):
+        seed_with(self, source.getrandbits(64) if a is None else a, version)
+
+    random.Random.seed = seed
+    random.seed = random._inst.seed
+    random.seed(SEED)
+    os.urandom = random._urandom = source.randbytes
+    os.getpid = lambda: 1000 + SEED % 30_000
+    sys.modules["_uuid"] = None  # it reads the real clock
+
+
+class Lock:
+    def __init__(self):
+        self._held = False
+
+    def acquire(self, blocking=True, timeout=-1):
+        if self._held:
+            seconds = None if timeout < 0 else timeout
+            if not (blocking and scheduler.wait(lambda: not self._held, seconds)):
+                return False
+        self._held = True
+        return True
+
+    def release(self):
+        if not self._held:
+            raise RuntimeError("release unlocked lock")
+        self._held = False
+
+    def locked(self):
+        return self._held
+
+    def __exit__(self, *_):
+        self.release()
+
+    __enter__, _at_fork_reinit = acquire, __init__
+
+
+running = []
+
+
+def patch_threads():
+    import threading
+
+    def start(thread):
+        if thread._started.is_set():
+            raise RuntimeError("threads can only be started once")
+        thread._started.set()
+        running.append(thread)
+        _thread.start_new_thread(run, (thread, scheduler.enqueue(lambda: True)))
+
+    def run(thread, gate):
+        gate.acquire()
+        thread._ident = _thread.get_ident()
+        threading._active[thread._ident] = thread
+        try:
+            thread.run()
+        except SystemExit:
+            pass
+        except BaseException:  # noqa: BLE001 - Python prints it and goes on, too
+            sys.excepthook(*sys.exc_info())
+        finally:
+            running.remove(thread)
+            del threading._active[thread._ident]
+            scheduler.pass_turn()
+
+    def join(thread, timeout=None):
+        scheduler.wait(lambda: thread not in running, timeout)
+
+    threading.Lock = threading._allocate_lock = Lock
+    threading.RLock, threading._time = threading._PyRLock, time.monotonic
+    threading.Thread.start, threading.Thread.join = start, join
+    threading.Thread.is_alive = lambda thread: (
+        thread in running or thread is threading.main_thread()
+    )
+    sys.modules["_queue"] = None  # its SimpleQueue blocks on a real lock
+
+
+def run_program(path):
+    """Run a file as `python FILE` would, and return its exit status."""
+    module = sys.modules["__main__"] = type(sys)("__main__")
+    module.__file__ = path
+    sys.argv, sys.path[0] = [path], os.path.dirname(path)
+    try:
+        with open(path, "rb") as file:
+            code = compile(file.read(), path, "exec")
+        exec(code, vars(module))
+    except SystemExit as exit:
+        if isinstance(exit.code, int | None):
+            return exit.code or 0
+        print(exit.code, file=sys.stderr)
+        return 1
+    except BaseException as error:  # noqa: BLE001 - printed without this file's frame
+        error.__traceback__ = error.__traceback__.tb_next
+        sys.excepthook(type(error), error, error.__traceback__)
+        return 1
+    scheduler.wait(lambda: all(thread.daemon for thread in running))
+    return 0
+
+
+if __name__ == "__main__":
+    this_module = sys.modules["__main__"]  # keeps these globals alive
+    patch_clocks()
+    patch_io()
+    patch_randomness()
+    patch_threads()
+    status = run_program(sys.argv[1])
+    has_unflushed_output()
+    sys.stderr.flush()
+    os._exit(status)

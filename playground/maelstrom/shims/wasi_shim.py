@@ -1,0 +1,153 @@
+"""Runs a compiled WASI module, such as a Go program, with virtual time and seeded randomness.
+
+Usage: python wasi_shim.py MODULE.  The methods of `Wasi` are the system calls of WASI preview 1.
+The protocol is described in playground/maelstrom/process.py.
+"""
+
+import ctypes
+import os
+import random
+import struct
+import sys
+
+import wasmtime
+
+CONTROL = int(os.environ["PLAYGROUND_FD"])
+SEED = int(os.environ["PLAYGROUND_SEED"])
+EPOCH = int(os.environ["PLAYGROUND_EPOCH"]) * 10**6
+
+EAGAIN, EBADF, ENOENT, ENOSYS = 6, 8, 44, 52
+CHARACTER_DEVICE, NONBLOCK, CREATE, CLOCK_EVENT, REALTIME = 2, 4, 1, 0, 0
+ROOT, LOG_FILE = 3, 4
+"""File descriptors.  There is no disk: whatever a program writes to a new file goes to its log."""
+
+
+class Wasi:
+    def __init__(self, store):
+        self.store, self.memory = store, None
+        self.now = self.last_reading = self.input_length = self.taken = 0
+        self.random = random.Random(SEED)
+
+    def address(self, offset, length):
+        if offset < 0 or length < 0 or offset + length > self.memory.data_len(self.store):
+            raise IndexError("memory access out of bounds")
+        return ctypes.addressof(self.memory.data_ptr(self.store).contents) + offset
+
+    def read(self, offset, length):
+        return ctypes.string_at(self.address(offset, length), length)
+
+    def write(self, offset, data):
+        ctypes.memmove(self.address(offset, len(data)), data, len(data))
+
+    def unpack(self, layout, offset):
+        return struct.unpack(layout, self.read(offset, struct.calcsize(layout)))
+
+    def pack(self, layout, offset, *values):
+        self.write(offset, struct.pack(layout, *values))
+
+    def clock_time_get(self, clock, _precision, result):
+        self.last_reading = max(self.last_reading + 1, self.now)
+        base = EPOCH if clock == REALTIME else 10**6  # Go rejects a monotonic time of 0
+        self.pack("<Q", result, (base + self.last_reading) * 1000)
+
+    def random_get(self, buffer, length):
+        self.write(buffer, self.random.randbytes(length))
+
+    def args_sizes_get(self, count, size):
+        self.pack("<I", count, 1)
+        self.pack("<I", size, len(b"node\0"))
+
+    def args_get(self, pointers, buffer):
+        self.pack("<I", pointers, buffer)
+        self.write(buffer, b"node\0")
+
+    def environ_sizes_get(self, count, size):
+        self.pack("<I", count, 0)
+        self.pack("<I", size, 0)
+
+    def fd_fdstat_get(self, fd, result):
+        # With a non-blocking stdin, Go waits in poll_oneoff, which reveals its next deadline.
+        self.pack("<BxH4xQQ", result, CHARACTER_DEVICE, NONBLOCK * (fd == 0), 0, 0)
+
+    def fd_prestat_get(self, fd, result):
+        if fd != ROOT:
+            return EBADF
+        return self.pack("<II", result, 0, len(b"/"))
+
+    def fd_prestat_dir_name(self, _fd, buffer, _length):
+        self.write(buffer, b"/")
+
+    def path_filestat_get(self, *_):
+        return ENOENT
+
+    def path_open(self, _fd, _lookup, _path, _length, flags, _rights, _inherited, _modes, result):
+        return self.pack("<I", result, LOG_FILE) if flags & CREATE else ENOENT
+
+    def succeed(self, *_):
+        pass
+
+    environ_get = fd_close = fd_fdstat_set_flags = fd_sync = sched_yield = succeed
+    path_create_directory = path_unlink_file = succeed
+
+    def proc_exit(self, status):
+        os._exit(status)
+
+    def fd_write(self, fd, vectors, count, result):
+        spans = (self.unpack("<II", vectors + 8 * index) for index in range(count))
+        data = b"".join(self.read(*span) for span in spans)
+        self.pack("<I", result, os.write(1 if fd == 1 else 2, data))
+
+    def fd_read(self, fd, vectors, _count, result):
+        if fd == 0 and self.taken == self.input_length:
+            return EAGAIN
+        buffer, length = self.unpack("<II", vectors)
+        data = os.read(0, length) if fd == 0 else b""
+        self.taken += len(data)
+        self.write(buffer, data)
+        return self.pack("<I", result, len(data))
+
+    def poll_oneoff(self, subscriptions, events, count, result):
+        wanted = [self.unpack("<QB7xI4xQ", subscriptions + 48 * i) for i in range(count)]
+        start = max(self.now, self.last_reading)
+        timeouts = [nanos for _, kind, _, nanos in wanted if kind == CLOCK_EVENT]
+        # Go's longest sleep, about 11 days, means that it has no timer.
+        deadlines = [
+            start + -(-nanos // 1000) if nanos else 0 for nanos in timeouts if nanos < 1e15
+        ]
+        deadline = min(deadlines, default=-1)
+        while True:
+            is_due, has_input = 0 <= deadline <= self.now, self.taken < self.input_length
+            ready = [
+                struct.pack("<QHB21x", userdata, 0, kind)
+                for userdata, kind, _, _ in wanted
+                if (is_due if kind == CLOCK_EVENT else has_input)
+            ]
+            if ready:
+                self.write(events, b"".join(ready))
+                return self.pack("<I", result, len(ready))
+            self.rest(deadline)
+
+    def rest(self, deadline):
+        os.write(CONTROL, b"%d 0\n" % deadline)
+        reply = os.read(CONTROL, 64)
+        if not reply:
+            os._exit(0)
+        self.now, self.input_length = map(int, reply.split())
+
+    def function(self, imported):
+        call = getattr(self, imported.name, lambda *_: ENOSYS)
+        return wasmtime.Func(self.store, imported.type, lambda *args: call(*args) or 0)
+
+
+def main(path):
+    engine = wasmtime.Engine()
+    module, store = wasmtime.Module.deserialize_file(engine, path), wasmtime.Store(engine)
+    wasi = Wasi(store)
+    imports = [wasi.function(imported) for imported in module.imports]
+    exports = wasmtime.Instance(store, module, imports).exports(store)
+    wasi.memory = exports["memory"]
+    exports["_start"](store)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])

@@ -1,0 +1,92 @@
+"""What a workload consists of."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from inspect import cleandoc
+from random import Random
+from typing import Any
+
+from playground.maelstrom.clients import Operation, Request, history, operations
+from playground.protocol import Clash, Property, System, Verdict
+from playground.protocol.model import TRUST, Assumption
+from playground.protocol.pictures import Picture
+from playground.values import text
+
+History = Sequence[Operation]
+
+NEEDS = frozenset[Assumption]({*TRUST, "crash bound"})
+"""Programs have no disk, so no property is expected to survive a crash that the model excludes."""
+
+
+def always_current(read: Operation, ops: History) -> Verdict:
+    return True
+
+
+@dataclass(frozen=True)
+class Workload:
+    """Maelstrom's requests for one kind of system, and their checkers.
+
+    example   the request that the screen opens with
+    generate  a random request, given a number that no other request has used
+    probe     the request that every node must answer once the faults have stopped
+    current   whether the answer to a probe shows all that it should
+    answers   errors that are regular answers, such as a failed cas
+    fragile   a retransmission can spoil a state that is current, so timers fire before the probes
+    """
+
+    name: str
+    requests: tuple[type[Request], ...]
+    example: Request
+    generate: Callable[[Random, int, History], Request]
+    probe: Request
+    properties: tuple[Property, ...]
+    current: Callable[[Operation, History], Verdict] = always_current
+    answers: tuple[str, ...] = ()
+    fragile: bool = False
+    topology: bool = False
+    pictures: tuple[Picture, ...] = ()
+
+    def is_answered(self, op: Operation) -> bool:
+        return op.outcome == "ok" or op.error in self.answers
+
+
+def checker(check: Callable[[History], Verdict]) -> Property:
+    """Turn a function of the clients' operations into a safety property."""
+
+    def holds(system: System) -> Verdict:
+        return check(operations(system.told(history)))
+
+    doc = cleandoc(check.__doc__ or "")
+    return Property(check.__name__, "always", holds, sees=(history,), needs=NEEDS, doc=doc)
+
+
+def convergence(current: Callable[[Operation, History], Verdict], doc: str) -> Property:
+    """Return the property that final reads are current."""
+
+    def converged(ops: History) -> Verdict:
+        verdicts = (current(op, ops) for op in ops if op.final and op.outcome == "ok")
+        return next((verdict for verdict in verdicts if not verdict), True)
+
+    converged.__doc__ = doc
+    return checker(converged)
+
+
+def succeeded(ops: History, kind: type[Request]) -> list[Operation]:
+    return [op for op in ops if op.outcome == "ok" and isinstance(op.request, kind)]
+
+
+def attempted(ops: History, kind: type[Request]) -> list[Operation]:
+    """Return the operations of a kind that may have taken effect."""
+    return [op for op in ops if op.outcome != "fail" and isinstance(op.request, kind)]
+
+
+def first_clash(sentences: Iterable[str]) -> Verdict:
+    return next(map(Clash, sentences), True)
+
+
+def shown(value: Any) -> str:
+    """Return a value for a sentence, shortened if it is long."""
+    words = "null" if value is None else text(value)
+    return words if len(words) <= 60 else f"{words[:59]}…"

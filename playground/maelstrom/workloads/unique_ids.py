@@ -1,0 +1,42 @@
+"""The workload unique-ids."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from playground.maelstrom.clients import Operation, Request, field
+from playground.maelstrom.messages import Body, encode
+from playground.maelstrom.workloads.base import History, Workload, checker, shown, succeeded
+from playground.protocol import Clash, Verdict
+
+
+class Generate(Request):
+    """Ask for a new id."""
+
+    __type__ = "generate"
+
+    def result(self, reply: Body) -> Any:
+        return field(reply, "id")
+
+
+@checker
+def unique(ops: History) -> Verdict:
+    """No id is generated twice."""
+    first: dict[str, Operation] = {}
+    for op in succeeded(ops, Generate):
+        other = first.setdefault(encode(op.result), op)
+        if other is not op:
+            who = f"{other.client} and {op.client} both got the id {shown(op.result)}"
+            twice = f"{op.client} got the id {shown(op.result)} twice"
+            return Clash(twice if other.client == op.client else who)
+    return True
+
+
+UNIQUE_IDS = Workload(
+    "unique-ids",
+    (Generate,),
+    example=Generate(),
+    generate=lambda *_: Generate(),
+    probe=Generate(),
+    properties=(unique,),
+)

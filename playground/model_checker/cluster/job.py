@@ -1,0 +1,83 @@
+"""Serialises a search for a worker.
+
+Values are pickled and functions are referenced by module and name, so no code is sent. A job is
+unpickled only after its protocol has been loaded.
+"""
+
+from __future__ import annotations
+
+import pickle
+import sys
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from importlib import import_module
+from types import ModuleType
+
+from playground import __version__
+from playground.core import World
+from playground.model_checker.errors import SearchError
+from playground.model_checker.faults import Faults
+from playground.protocol import Property
+
+Modules = Mapping[str, ModuleType]
+Load = Callable[[], Modules]
+"""A picklable function that loads, on a worker, the modules that cannot be imported by name. It
+returns them under the names that their pickled values use.
+"""
+
+
+def nothing() -> Modules:
+    """The default `Load`, for protocols that a worker can import."""
+    return {}
+
+
+@dataclass(frozen=True)
+class Job:
+    """The input of a search. `start` records only the observations that the properties read."""
+
+    start: World
+    properties: tuple[Property, ...]
+    faults: Faults
+    exact: bool
+    copies: bool
+
+    def pickled(self, load: Load, homes: Iterable[ModuleType]) -> bytes:
+        """Pickle the job. `homes` are the modules that may define the properties. Raises
+        SearchError if a worker could not find some part by name.
+        """
+        names = [_name(p, homes) for p in self.properties]
+        try:
+            inner = pickle.dumps((names, self.start, self.faults, self.exact, self.copies))
+        except (pickle.PicklingError, AttributeError, TypeError) as error:
+            raise SearchError(f"this can't be sent to another process: {error}") from error
+        return pickle.dumps((__version__, load, inner))
+
+
+def _name(p: Property, homes: Iterable[ModuleType]) -> tuple[str, str]:
+    """Return the module and the top-level name of a property."""
+    own = sys.modules.get(p.check.__module__)
+    for home in (*homes, *((own,) if own else ())):
+        for name, value in vars(home).items():
+            if value is p:
+                return home.__name__, name
+    raise SearchError(
+        f"the property {p.name} can't be found by a worker; give it a name at the top of a module"
+    )
+
+
+def opened(sent: bytes) -> Job:
+    """Unpickle a job on a worker. Raises SearchError if it cannot be loaded there."""
+    try:
+        version, load, inner = pickle.loads(sent)
+        if version != __version__:
+            raise SearchError(f"a worker runs version {__version__}; install {version} there")
+        # Another search may have loaded another file of the same name.
+        sys.modules.update(load())
+        names, start, faults, exact, copies = pickle.loads(inner)
+        properties = tuple(getattr(import_module(module), name) for module, name in names)
+    except (ImportError, AttributeError, pickle.UnpicklingError) as error:
+        raise SearchError(
+            f"a worker can't load the protocol: {error}; workers need the same packages "
+            "and files as this machine"
+        ) from error
+    return Job(start, properties, faults, exact, copies)

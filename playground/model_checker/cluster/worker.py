@@ -1,0 +1,147 @@
+"""The worker side: runs one search for as long as the client keeps polling."""
+
+from __future__ import annotations
+
+import pickle
+from collections.abc import Mapping
+from dataclasses import replace
+from itertools import islice
+from time import monotonic
+from typing import NamedTuple
+
+from playground.core import Action
+from playground.model_checker.cluster.job import Job, opened
+from playground.model_checker.engine import run
+from playground.model_checker.errors import Raised, SearchError, Stopped
+from playground.model_checker.exhaustive.coverage import MANY
+from playground.model_checker.packed.behaviour import Behaviour, Body
+from playground.model_checker.result import Bounds, Minimal, Progress, Result
+from playground.model_checker.walks.walk import walk
+from playground.protocol import Instant, Message, Role
+from playground.protocol.events import Event
+
+CLIENT_TIMEOUT = 60.0
+"""The seconds without a poll after which the client is assumed to be gone."""
+
+
+class Share(NamedTuple):
+    """One worker's part of a job: the indices of its properties, and `walks` random walks numbered
+    from `first`, or 0 for an exhaustive search.
+    """
+
+    name: str
+    properties: tuple[int, ...]
+    walks: int = 0
+    first: int = 0
+    seed: int = 0
+
+
+class Status(NamedTuple):
+    """A running search's progress, the depth at which to stop, and the time of the last poll."""
+
+    progress: Progress
+    enough: int | None = None
+    asked: float = 0.0
+
+
+_running: dict[str, Status] = {}
+
+
+def poll(enough: Mapping[str, int | None]) -> dict[str, Progress]:
+    """Return the progress of the searches named in `enough` that run on this worker, and set the
+    depth limit of each to its value in `enough`.
+    """
+    here = [name for name in enough if name in _running]
+    for name in here:
+        _running[name] = _running[name]._replace(enough=enough[name], asked=monotonic())
+    return {name: _running[name].progress for name in here}
+
+
+class Findings(NamedTuple):
+    """The picklable result of a worker's search.
+
+    result     the result without the parts that cannot be pickled
+    broken     the violated property's index in the job, the trace, and its minimality
+    questions  the node transitions explored, up to one more than the coverage limit
+    effective  the (role, event type) pairs that had an effect
+    """
+
+    result: Result
+    broken: tuple[int, tuple[Action, ...], Minimal] | None
+    questions: list[tuple[int, Body, Action, Instant | None]]
+    effective: set[tuple[type[Role], type[Event]]]
+    forged: set[type[Message]]
+
+    def tell(self, behaviour: Behaviour) -> None:
+        """Add the worker's coverage data to `behaviour`."""
+        behaviour.effective |= self.effective
+        behaviour.forged |= self.forged
+        for question in self.questions:
+            behaviour.hear(*question)
+
+
+def execute(sent: bytes, share: Share, bounds: Bounds) -> bytes:
+    """Run a search and return its findings or its error. They are pickled, because only a process
+    that has loaded the protocol can read them.
+    """
+    _running[share.name] = Status(Progress(0, 0, 0, 0, 0), asked=monotonic())
+    try:
+        job = opened(sent)
+        return pickle.dumps(_found(job, _search(job, share, bounds)))
+    except Raised as raised:
+        return pickle.dumps((str(raised), raised.moment, raised.actions))
+    except SearchError as error:
+        return pickle.dumps(str(error))
+    finally:
+        del _running[share.name]
+
+
+def _search(job: Job, share: Share, bounds: Bounds) -> Result:
+    def hear(progress: Progress) -> None:
+        ear = _running[share.name] = _running[share.name]._replace(progress=progress)
+        if ear.enough is not None and progress.depth >= ear.enough:
+            raise Stopped
+        if monotonic() - ear.asked > CLIENT_TIMEOUT:
+            raise Stopped
+
+    properties = [job.properties[i] for i in share.properties]
+    if share.walks:
+        return walk(
+            job.start, properties, job.faults, bounds, walks=share.walks, first=share.first,
+            seed=share.seed, exact=job.exact, copies=job.copies, progress=hear,
+        )  # fmt: skip
+    return run(
+        job.start, properties, job.faults, bounds, exact=job.exact, copies=job.copies, prove=True,
+        progress=hear,
+    )  # fmt: skip
+
+
+def _found(job: Job, result: Result) -> Findings:
+    behaviour, violation = result.behaviour, result.violation
+    assert behaviour is not None
+    broken = None
+    if violation is not None:
+        place = job.properties.index(violation.property)
+        broken = place, violation.trace, violation.minimal
+    return Findings(
+        replace(result, start=job.start, violation=None, behaviour=None),
+        broken,
+        list(islice(behaviour.asked(), MANY + 1)),
+        behaviour.effective,
+        behaviour.forged,
+    )
+
+
+def received(job: Job, answer: bytes) -> Findings:
+    """Unpickle a worker's reply, and re-raise the error if its search failed."""
+    match pickle.loads(answer):
+        case str(said):
+            raise SearchError(said)
+        case Findings() as found:
+            return found
+        case (str(said), moment, actions):
+            raised = Raised(said, moment[-1])
+            raised.moment, raised.actions = moment, actions
+            raise raised
+        case strange:
+            raise SearchError(f"unexpected reply from a worker: {strange!r}")

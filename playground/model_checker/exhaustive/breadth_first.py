@@ -1,0 +1,265 @@
+"""The main loop of the exhaustive breadth-first search."""
+
+from __future__ import annotations
+
+import gc
+import sys
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING
+
+from playground.core import NotEnabled
+from playground.model_checker.errors import Asymmetric, Mismatch, Raised, Stopped
+from playground.model_checker.packed.networks import Move, Overflow, Seen
+from playground.model_checker.packed.space import Space
+from playground.model_checker.properties.checks import Broken, Checks, unseen
+from playground.model_checker.result import Bound, Bounds, Outcome, Progress, Result, Violation
+from playground.model_checker.symmetry.canonical import Symmetry
+from playground.model_checker.traces.trace import actions_of, path, trace_back, with_copies
+from playground.protocol import Property
+
+if TYPE_CHECKING:
+    from playground.model_checker.proof.prover import Prover
+
+CHUNK = 2_048
+"""The number of worlds between two checks of the bounds. It shrinks for large clusters, because
+checking a world may take time quadratic in the number of nodes.
+"""
+
+FEW = 16
+"""The number of nodes above which chunks shrink."""
+
+MANY = 20_000
+"""The number of visited states at which the search starts to share its time with the prover."""
+
+MAX_CACHED = 400_000
+"""The number of entries at which the transition cache is cleared."""
+
+
+class _TimeIsUp(Exception):
+    """Ends a search in the middle of a chunk."""
+
+
+class Search:
+    """An exact breadth-first search that stores each visited world as one integer."""
+
+    def __init__(
+        self,
+        space: Space,
+        properties: tuple[Property, ...],
+        bounds: Bounds,
+        progress: Callable[[Progress], None],
+        clock: float,
+        symmetry: Symmetry | None,
+    ) -> None:
+        self.space = space
+        self.symmetry = symmetry
+        self.first = symmetry.canonical(space.first) if symmetry else space.first
+        self.advance = symmetry.advance if symmetry else space.network.advance
+        self.properties = properties
+        self.bounds = bounds
+        self.tell = progress
+        self.clock = clock
+        self.checks = Checks(space, properties, self._images)
+        self.seen: Seen = {self.first: None}
+        self.level = [self.first]  # found but not yet expanded
+        self.transitions = 0
+        self.depth = 0
+        self.frontier = 1
+        self.broken: Broken | None = None
+        self.stopped: Bound | None = None
+        self.prover: Prover | None = None
+        self.set_up()
+
+    def set_up(self) -> None:
+        """Initialise a subclass's own state."""
+
+    @property
+    def states(self) -> int:
+        return len(self.seen)
+
+    @property
+    def odds(self) -> float | None:
+        """The probability that a world was missed; None for an exact search."""
+        return None
+
+    def run(self) -> Result:
+        with without_gc():
+            try:
+                self.explore()
+            except (KeyboardInterrupt, Stopped):
+                self.stopped = "interrupt"
+            except _TimeIsUp:
+                self.stopped = "seconds"
+        outcome: Outcome = "bounded" if self.stopped else "complete"
+        violation = None
+        if self.broken is not None:
+            outcome, violation = "violation", self._violation(self.broken)
+        goals = [p.name for p in self.properties if p.kind == "eventually"]
+        return Result(
+            outcome=outcome,
+            start=self.space.start,
+            states=self.states,
+            transitions=self.transitions,
+            depth=self.depth,
+            frontier=self.frontier,
+            odds=self.odds,
+            seconds=time.monotonic() - self.clock,
+            calls=self.space.behaviour.calls,
+            stopped=None if violation else self.stopped,
+            violation=violation,
+            never_reached=tuple(g for g in goals if g not in self.checks.reached),
+            unseen=unseen(self.space, self.properties),
+            behaviour=self.space.behaviour,
+        )
+
+    def explore(self) -> None:
+        """Expand level by level until a violation, a bound, or the end of the state space."""
+        self.broken = self.checks.worlds(self.level)
+        while self.level and self.broken is None and self.stopped is None:
+            if self.bounds.depth is not None and self.depth >= self.bounds.depth:
+                self.stopped = "depth"
+                return
+            if self._expand(self.level):
+                self.depth += 1
+                self.space.regroup(len(self.seen))
+
+    def _expand(self, level: list[int]) -> int:
+        """Expand one level, and return the number of new worlds."""
+        space, seen = self.space, self.seen
+        chunk = min(CHUNK, max(1, CHUNK * FEW**2 // len(space.behaviour.pids) ** 2))
+        new: list[int] = []
+        checked = 0
+        for at in range(0, len(level), chunk):
+            part = level[at : at + chunk]
+            try:
+                self.transitions += self.advance(part, space.table(), seen, new)
+            except Raised as raised:
+                if self.symmetry is None:  # a path through renamed worlds is not a real trace
+                    trace_back(space, self.path, part, raised)
+                raise
+            fresh = new[checked:]
+            checked = len(new)
+            # A counter that has overflowed would corrupt its neighbour in the next step.
+            if (guard := space.network.guard) and any(map(guard.__and__, fresh)):
+                raise Overflow("copies")
+            self.frontier = len(level) - at - len(part) + len(new)
+            self.broken = self.check(part, fresh)
+            if self.broken is None:
+                self.between_chunks()
+            if self.broken is not None or self.stopped is not None:
+                self.level = level[at + len(part) :] + new
+                return len(new)
+        self.level = new
+        return len(new)
+
+    def check(self, expanded: list[int], new: list[int]) -> Broken | None:
+        """Return the first property violation by a step from the `expanded` worlds or in the `new`
+        worlds, or None.
+        """
+        return self.checks.steps(expanded) or self.checks.worlds(new)
+
+    def _images(self, world: int) -> list[int]:
+        """Return the worlds obtained by permuting the interchangeable nodes. There may be many, so
+        this raises _TimeIsUp if the time limit has passed.
+        """
+        if self.symmetry is None:
+            return []
+        seconds = self.bounds.seconds
+        if seconds is not None and self.frontier and time.monotonic() - self.clock >= seconds:
+            raise _TimeIsUp
+        return self.symmetry.images(world)
+
+    def between_chunks(self) -> None:
+        """Do the work between chunks: check bounds and symmetry, run the prover, trim caches."""
+        self._check_bounds()
+        for _ in self.symmetry.verify() if self.symmetry else ():
+            self._check_bounds()
+            if self.stopped:
+                return
+        if self.prover and self.states >= MANY and self.frontier and not self.stopped:
+            self._try_proof(self.prover)
+        if self.space.remembered > MAX_CACHED:
+            self.space.forget()
+        for node in self.space.behaviour.uncacheable(self.states):
+            self.stop_caching(node)
+
+    def _check_bounds(self) -> None:
+        bounds, now = self.bounds, time.monotonic() - self.clock
+        if bounds.states is not None and self.states >= bounds.states and self.frontier:
+            self.stopped = "states"
+        elif bounds.seconds is not None and now >= bounds.seconds and self.frontier:
+            self.stopped = "seconds"
+        elif bounds.memory is not None and self.bytes() >= bounds.memory and self.frontier:
+            self.stopped = "memory"
+        states = self.states + (self.prover.states if self.prover else 0)
+        self.tell(Progress(states, self.transitions, self.depth, self.frontier, now))
+
+    def _try_proof(self, prover: Prover) -> None:
+        """Run the prover for one time slice. It is abandoned if it and the search together exceed
+        the memory limit.
+        """
+        memory = self.bounds.memory
+
+        def crowded() -> bool:
+            return memory is not None and prover.bytes > max(0, memory - self.bytes())
+
+        def must_stop() -> bool:
+            self._check_bounds()
+            return self.stopped is not None or crowded()
+
+        prover.take_turn(self.space, self.transitions, must_stop)
+        if prover.proved:
+            self.stopped = "proof"
+        elif crowded():
+            prover.give_up("it needs more memory")
+
+    def stop_caching(self, node: int) -> None:
+        """Stop caching the transitions of a node whose states rarely repeat."""
+        (self.symmetry or self.space).stop_caching(node)
+
+    def bytes(self) -> int:
+        """Estimate the memory that the stored worlds use."""
+        world = sys.getsizeof(next(reversed(self.seen)))
+        worlds = sys.getsizeof(self.seen) + len(self.seen) * world + 8 * self.frontier
+        return worlds + self.space.behaviour.bytes
+
+    def _violation(self, broken: Broken) -> Violation:
+        if self.symmetry is not None:
+            return self._true(self.symmetry, broken)
+        moves = self.path(broken.world)
+        if broken.move is not None:
+            moves.append(broken.move)
+        trace = actions_of(self.space, moves)
+        return Violation.of(self.space.start, broken.property, trace, "shortest")
+
+    def path(self, world: int) -> list[Move]:
+        """Return the moves from the initial world to this one."""
+        return path(self.space, self.seen, world)
+
+    def _true(self, symmetry: Symmetry, broken: Broken) -> Violation:
+        """Convert a violation found under symmetry reduction to a trace with the real node names.
+
+        Raises Asymmetric if that trace does not violate the property.
+        """
+        start = self.space.start
+        try:
+            actions = symmetry.path(self.seen, broken.world, broken.move)
+            if self.space.copies:
+                actions = with_copies(start, actions)
+            return Violation.of(start, broken.property, actions, "shortest")
+        except (Mismatch, NotEnabled) as error:
+            raise Asymmetric(broken.property.name) from error
+
+
+@contextmanager
+def without_gc() -> Iterator[None]:
+    """Disable the cyclic garbage collector, which only costs time when worlds are integers."""
+    was_on = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_on:
+            gc.enable()

@@ -1,0 +1,129 @@
+"""Finds livelocks: runs that cycle forever although every message arrives and every timer fires.
+
+Ballots only grow, so worlds are compared modulo the ranks of their ballots
+(`playground.core.ranks`).
+"""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+from random import Random
+from typing import Any, NamedTuple
+
+from playground.core import Action, Deliver, Envelope, Fire, World, enabled, step, undeliverable
+from playground.core.ranks import canonical, overtaking
+from playground.model_checker.result import Bounds, Violation
+from playground.protocol import Choice, Clash, Property
+
+STEPS = 120
+"""The maximum length of a walk."""
+
+CHOICES = 3
+"""The number of nondeterministic choices per node after which a random walk is abandoned. A cycle
+that contains such a choice does not count as a livelock.
+"""
+
+LONG = 5
+"""The factor by which the time limit is extended until a first cycle is found."""
+
+
+class Lasso(NamedTuple):
+    """A lasso: a trace whose last `length` steps form a cycle."""
+
+    trace: tuple[Action, ...]
+    length: int
+
+
+def livelock(
+    start: World,
+    goal: Property,
+    bounds: Bounds = Bounds(seconds=1),
+    *,
+    walks: int = 400,
+    seed: int = 0,
+) -> Violation | None:
+    """Find a fault-free run that avoids the goal and ends in a fair cycle.
+
+    The cycle delivers every message and fires every timer that is pending at its start. It is found
+    by random walks, so None proves nothing. `start` must record the goal's observations.
+    """
+    random = Random(seed)
+    began = time.monotonic()
+    best: Lasso | None = None
+    for _ in range(walks):
+        steps = len(best.trace) - 1 if best else bounds.depth or STEPS
+        best = _walk(start, goal, random, steps) or best
+        spent = time.monotonic() - began
+        if bounds.seconds is not None and spent > bounds.seconds * (LONG if best is None else 1):
+            break
+    if best is None:
+        return None
+    message = f"livelock: the last {best.length} steps return to the same state"
+    found = Violation.of(start, goal, best.trace, "circle")
+    return replace(found, verdict=Clash(f"{message}, apart from higher ballot numbers"))
+
+
+def _walk(start: World, goal: Property, random: Random, steps: int) -> Lasso | None:
+    worlds, actions = [start], list[Action]()
+    been: dict[Any, int] = {canonical(start): 0}
+    ages = dict.fromkeys(start.network, 0)
+    choices = 0
+    for n in range(1, steps + 1):
+        taken = _avoiding_step(worlds[-1], goal, ages, random)
+        if taken is None:
+            return None
+        action, world = taken
+        choices += _is_choice(action)
+        if choices > CHOICES * len(world.nodes):
+            return None
+        for envelope in set(world.network):
+            ages[envelope] = ages.get(envelope, n)
+        actions.append(action)
+        worlds.append(world)
+        form = canonical(world)
+        first = been.setdefault(form, n)
+        came_back = first < n and not overtaking(worlds[first], world)
+        if came_back and _fair(worlds[first], actions[first:]):
+            return Lasso(tuple(actions), n - first)
+        been[form] = n
+    return None
+
+
+def _avoiding_step(
+    world: World, goal: Property, ages: dict[Envelope, int], random: Random
+) -> tuple[Action, World] | None:
+    """Pick a step that avoids the goal, if any. It usually delivers the newest or the oldest
+    message, so that one exchange advances before another interferes.
+    """
+    possible = list(enabled(world))
+    random.shuffle(possible)
+    age = {a: ages[a.envelope] if isinstance(a, Deliver) else 0 for a in possible}
+    draw = random.random()
+    if draw < 0.6:
+        possible.sort(key=lambda a: (not isinstance(a, Deliver), -age[a]))
+    elif draw < 0.9:
+        possible.sort(key=lambda a: (not isinstance(a, Deliver), age[a]))
+    for action in possible:
+        after = step(world, action)
+        if not goal(after):
+            return action, after
+    return None
+
+
+def _fair(world: World, cycle: Sequence[Action]) -> bool:
+    """Return whether the cycle handles everything pending at its start. A cycle with a choice is
+    unfair, because the choice eventually has another outcome.
+    """
+    if any(map(_is_choice, cycle)):
+        return False
+    arrived = Counter(a.envelope for a in cycle if isinstance(a, Deliver))
+    fired = {(a.pid, a.timer) for a in cycle if isinstance(a, Fire)}
+    waiting = [e for e in set(world.network) if undeliverable(world, e) is None]
+    return world.timers <= fired and all(arrived[e] >= world.network.count(e) for e in waiting)
+
+
+def _is_choice(action: Action) -> bool:
+    return isinstance(action, Fire) and isinstance(action.timer.bare, Choice)

@@ -1,0 +1,58 @@
+"""Detects worlds that repeat with higher ballots or rounds, so that a goal search terminates."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection
+from math import lcm
+
+from playground.core.ranks import shifted
+from playground.model_checker.packed.networks import Seen
+from playground.model_checker.packed.space import Space
+
+DEEP = 24
+"""The search depth at which the detection of repeated worlds starts. It is slow, and early worlds
+rarely repeat.
+"""
+
+NARROW = 300
+"""The largest breadth-first level that is checked for repeated worlds. A search that only cycles
+has small levels.
+"""
+
+
+class Shifts:
+    """A detector of worlds that equal an earlier world except for higher ballot or round numbers.
+
+    `same` maps each such world to the earlier one.
+    """
+
+    def __init__(self, space: Space) -> None:
+        self.same = dict[int, int]()
+        self._space = space
+        self._first = dict[object, int]()
+        self._others = ~sum(body.mask for body in space.bodies) & ~space.traffic | space.history
+        roles = Counter(type(node) for node in space.start.nodes.values())
+        # Leaders may take turns, as in "view mod n"; traitors have a class of their own.
+        traitors = range(len(space.start.corrupt) + 1)
+        self._period = lcm(len(space.pids), *(n + k for n in roles.values() for k in traitors))
+
+    def new(self, level: list[int], depth: int) -> list[int]:
+        """Return the worlds of a level that are not known to repeat an earlier one."""
+        if depth < DEEP or len(level) > NARROW or self._space.timed:
+            return level
+        for world in level:
+            form = shifted(self._space.unpack(world), self._period), world & self._others
+            if (first := self._first.setdefault(form, world)) != world:
+                self.same[world] = first
+        return [world for world in level if world not in self.same]
+
+    def cycle(self, seen: Seen, reached: Collection[int]) -> int:
+        """Return the length of a cycle that avoids the `reached` worlds, or 0 if none is known."""
+        for world, first in self.same.items():
+            steps = 0
+            while world not in reached and (before := seen[world]) is not None:
+                world, steps = before, steps + 1
+                if world == first:
+                    return steps
+        return 0

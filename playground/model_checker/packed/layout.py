@@ -1,0 +1,231 @@
+"""Packs a world into one integer, and unpacks it."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+from playground.core import Action, Ask, Crash, Forge, Recover, SetClock, World
+from playground.core import network as core
+from playground.core.clocks import Time
+from playground.core.crash_bounds import budgets as crash_budgets
+from playground.core.world import in_flight_indices
+from playground.model_checker.errors import SearchError
+from playground.model_checker.faults import Faults
+from playground.model_checker.packed.behaviour import Behaviour, Body
+from playground.model_checker.packed.fields import Facts, Field, Ghost
+from playground.model_checker.packed.history import Histories, WithHistory
+from playground.model_checker.packed.networks import (
+    Bits,
+    MonotonicBag,
+    Once,
+    Overflow,
+    PackedBag,
+    PackedFifo,
+    Traces,
+    Widths,
+)
+from playground.protocol import Instant, Pid, Role
+from playground.values import Map
+
+BUDGETS = ("drops", "duplicates", "recoveries", "timers", "forgeries", "drifts")
+
+
+class Layout:
+    """The bit layout of the worlds of one search.
+
+    copies  any message that was sent may arrive any number of times
+    goal    the search is for a goal, so an undelivered message matters
+    """
+
+    def __init__(
+        self,
+        behaviour: Behaviour,
+        faults: Faults,
+        copies: bool = False,
+        widths: Widths = Widths(),
+        goal: bool = False,
+    ) -> None:
+        self.behaviour = behaviour
+        self.faults = faults
+        self.start = start = behaviour.start
+        self.pids = start.rules.pids
+        self.fifo = isinstance(start.network, core.Fifo)
+        self.signed = start.rules.model.auth in ("mac", "sig")
+        self.rounds = start.rules.model.timing == "rounds"
+        self.timed = start.time is not None
+        punctual = self.timed and start.rules.model.delay is not None
+        self.missed = goal or self.rounds or punctual  # undelivered messages matter
+        self.copies = copies and not self.missed
+        self.at_once = copies and self.missed  # duplicates are delivered on creation
+        merging = goal and "duplicating" in start.rules.model.links
+        self.capacity = start.rules.model.capacity
+        observed = in_flight_indices(start.rules.observed)
+        self.counted = bool(observed or self.capacity)  # the messages in flight matter
+        merging = (copies or merging) and self.missed
+        self.merges = merging and not self.counted  # equal messages in flight count as one
+        bits = self.bits = Bits()
+        self._limit = 1 << widths.body
+        self.bodies = [Field(bits, widths.body) for _ in self.pids]
+        nothing = behaviour.no_facts
+        width = widths.ghost if len(nothing) > 1 or self.signed else 0
+        self.ghosts = [Field(bits, width) for _ in self.pids]
+        self.all_ghosts = sum(field.mask for field in self.ghosts)
+        self.ghost = [Ghost(1 << width, nothing) for _ in self.pids]
+        self._totals = _limited(faults)
+        self.budgets = {name: Field(bits, n.bit_length()) for name, n in self._totals.items()}
+        self.now = Field(bits, widths.time if self.timed else 0)
+        self._moments: list[Instant] = []
+        self._time_indices: dict[Instant, int] = {}
+        self.extras = [(a, self._owner(a), Field(bits, 1)) for a in faults.extra]
+        self.traffic = -1 << bits.used  # the bits of all messages, including future ones
+        self.network = self._network(bits, widths)
+        self._members: dict[type[Role], list[int]] = {}
+        self.first = self.pack(start)
+
+    def pack(self, world: World) -> int:
+        """Pack a world, with all fault budgets unspent."""
+        packed = 0
+        facts, traced = self.behaviour.seen(world.ghosts, world.spoken)
+        for i, body in enumerate(self.behaviour.split(world)):
+            own = self._facts_of(facts, self.pids[i])
+            packed |= self.body_id(self.behaviour.body_id(i, body)) << self.bodies[i].at
+            packed |= self.ghost[i].number(own) << self.ghosts[i].at
+        if isinstance(self.network, WithHistory) and traced != self.behaviour.no_traces:
+            packed = self.network.history.longer(packed, traced)
+        for name, most in self._totals.items():
+            packed |= most << self.budgets[name].at
+        for _, _, bit in self.extras:
+            packed |= bit.mask
+        if world.time is not None:
+            packed |= self.time_index(world.time.now) << self.now.at
+        return self.network.put(packed, world.network)
+
+    def unpack(self, packed: int) -> World:
+        """Convert a packed world back to a World."""
+        bodies = [self.body(i, packed) for i in range(len(self.pids))]
+        seen = [self.ghost[i].facts[self.ghosts[i].of(packed)] for i in range(len(self.pids))]
+        facts = tuple(frozenset[Any]().union(*parts) for parts in zip(*seen, strict=True))
+        network: core.Network = type(self.start.network)()
+        for envelope in self.network.contents(packed):
+            network = network.put(envelope)
+        each = list(zip(self.pids, bodies, strict=True))
+        due = Map(((pid, timer), when) for pid, body in each for timer, when in body.due)
+        clocks = Map((pid, body.clock) for pid, body in each if body.clock is not None)
+        now = self.time(packed)
+        return World(
+            rules=self.start.rules,
+            nodes=Map((pid, body.role) for pid, body in each),
+            network=network,
+            timers=frozenset((pid, t) for pid, body in each for t in body.timers),
+            down=frozenset(pid for pid, body in each if body.down),
+            cuts=self.start.cuts,
+            crash_points=Map(
+                (pid, body.crash_point) for pid, body in each if body.crash_point is not None
+            ),
+            ghosts=self.behaviour.ghosts(facts, self.traced(packed)),
+            corrupt=self.start.corrupt,
+            tampered=self.start.tampered,
+            spoken=facts[-1],
+            time=None if now is None else Time(clocks, now, due),
+            choosing=frozenset(pid for pid, body in each if body.options),
+            programs=Map((pid, body.program) for pid, body in each if body.program is not None),
+        )
+
+    def time(self, packed: int) -> Instant | None:
+        """Return a world's real time, or None in an untimed model."""
+        return self._moments[self.now.of(packed)] if self.timed else None
+
+    def time_index(self, now: Instant) -> int:
+        """Intern a real time, and return its index."""
+        found = self._time_indices.get(now)
+        if found is None:
+            found = self._time_indices[now] = len(self._moments)
+            self._moments.append(now)
+            if found >= self.now.limit:
+                raise Overflow("time")
+        return found
+
+    @property
+    def history(self) -> int:
+        """The mask of the history field."""
+        return self.network.history.mask if isinstance(self.network, WithHistory) else 0
+
+    @property
+    def histories(self) -> list[Traces]:
+        """All histories that have occurred in any world."""
+        return self.network.history.traced if isinstance(self.network, WithHistory) else []
+
+    def traced(self, packed: int) -> Traces:
+        """Return a world's history: the events of each observed trace."""
+        return self.network.history.of(packed) if isinstance(self.network, WithHistory) else ()
+
+    def with_events(self, packed: int, news: Traces) -> int:
+        """Return the world with these events appended to its history."""
+        if not news:
+            return packed
+        assert isinstance(self.network, WithHistory)
+        return self.network.history.longer(packed, news)
+
+    @property
+    def owners(self) -> set[int]:
+        """The indices of the nodes that receive an input or forgery from `Faults.extra`."""
+        return {owner for _, owner, _ in self.extras}
+
+    def members(self, role: type[Role]) -> list[int]:
+        """Return the nodes that have this role, or may ever have a layer of it."""
+        found = self._members.get(role)
+        if found is None:
+            firsts = [bodies[0].role for bodies in self.behaviour.bodies]
+            # Layers are created and replaced during a run, so their initial roles prove nothing.
+            found = self._members[role] = [
+                i for i, node in enumerate(firsts) if node.layers or isinstance(node, role)
+            ]
+        return found
+
+    def choosing(self, packed: int) -> bool:
+        """Return whether any node has a pending choice."""
+        return any(self.body(i, packed).options for i in range(len(self.pids)))
+
+    def body(self, i: int, packed: int) -> Body:
+        return self.behaviour.bodies[i][self.bodies[i].of(packed)]
+
+    def body_id(self, number: int) -> int:
+        if number >= self._limit:
+            raise Overflow("body")
+        return number
+
+    def _facts_of(self, facts: Facts, pid: Pid) -> Facts:
+        """Return the facts about one node."""
+        seen = [frozenset(f for f in kind if f[0] == pid) for kind in facts[:-1]]
+        return (*seen, frozenset(s for s in facts[-1] if s.by == pid))
+
+    def _network(
+        self, bits: Bits, widths: Widths
+    ) -> PackedBag | MonotonicBag | PackedFifo | WithHistory:
+        network: PackedBag | MonotonicBag | PackedFifo
+        if self.fifo:
+            network = PackedFifo(self.pids, bits, widths.queue)
+        elif self.copies:
+            network = MonotonicBag(self.pids, bits, self.start.rules.memory)
+        elif self.merges:
+            network = Once(self.pids, bits, self.start.rules.memory)
+        else:
+            network = PackedBag(self.pids, bits, widths.copies)
+        if not self.behaviour.traces:
+            return network
+        return WithHistory(network, Histories(bits, widths.history, self.behaviour.traces))
+
+    def _owner(self, action: Action) -> int:
+        if isinstance(action, Forge):
+            return self.pids.index(action.envelope.dst)
+        if isinstance(action, Ask | Crash | Recover | SetClock):
+            return self.pids.index(action.pid)
+        raise SearchError(f"a search can't take the action {action}; use inputs and forgeries")
+
+
+def _limited(faults: Faults) -> dict[str, int]:
+    """Return the budgets that are finite and nonzero."""
+    found = {f.name: getattr(faults, f.name) for f in fields(Faults) if f.name in BUDGETS}
+    found |= crash_budgets(faults.crashes)
+    return {name: most for name, most in found.items() if most}

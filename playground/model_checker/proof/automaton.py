@@ -1,0 +1,161 @@
+"""The transition graph of a single node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from playground.core import Action, Crash, Envelope
+from playground.model_checker.errors import Unsupported
+from playground.model_checker.packed.networks import Move, Traces
+from playground.model_checker.packed.space import Space
+from playground.model_checker.proof.effort import CALL, STATE, Effort
+from playground.model_checker.proof.messages import Messages
+from playground.protocol import Signed
+
+States = frozenset[int]
+"""A set of one node's states, each a packed world without messages, history and other nodes."""
+
+COPIES = 16
+"""The number of duplicates of a message to try before giving up the proof.
+
+If each duplicate leads to a new state, the node is assumed to count them without bound.
+"""
+
+
+class Edge(NamedTuple):
+    """A transition of a node.
+
+    needs  the bit of the message delivered; 0 for a timer, an input or a fault
+    sent   the bits of the messages sent
+    """
+
+    needs: int
+    after: int
+    sent: int
+    traced: Traces
+
+
+class Exit(NamedTuple):
+    """A step that sends a new message or extends the history, with the states it may lead to."""
+
+    sent: int
+    traced: Traces
+    states: States
+
+
+@dataclass(eq=False, slots=True)
+class Closure:
+    """The states that a node can reach, while `messages` may arrive, without sending a new message
+    or extending the history.
+
+    answers     the messages that it can send without narrowing this set of states
+    signatures  the signatures that it may have sent
+    """
+
+    states: States
+    messages: int
+    exits: list[Exit]
+    signatures: frozenset[Signed]
+    answers: int = 0
+
+
+class Automaton:
+    """A node's transition graph, computed on demand.
+
+    held  the total size of its interned sets
+    """
+
+    def __init__(self, space: Space, i: int, messages: Messages, effort: Effort) -> None:
+        self.i = i
+        self.pid = space.pids[i]
+        self.held = 0
+        self._space = space
+        self._messages = messages
+        self._effort = effort
+        self._edges = dict[int, list[Edge]]()
+        self._tried = dict[int, int]()  # the messages whose edges are known
+        self._cause = dict[int, int]()  # the message that first led to a state
+        self._sets = dict[States, States]()
+        self.first = self.interned({space.first & space.mask(i) & ~space.traffic})
+
+    def interned(self, states: Iterable[int]) -> States:
+        """Intern a set of states, so that lookups can compare by identity."""
+        new = frozenset(states)
+        found = self._sets.setdefault(new, new)
+        self.held += len(new) if found is new else 0
+        return found
+
+    def edges(self, state: int, inbox: int) -> list[Edge]:
+        """Return the transitions from `state`, including those that deliver a message in `inbox`.
+
+        Cached transitions for other messages may be included too. Raises Pause or Unsupported.
+        """
+        tried = self._tried.get(state)
+        if tried is None or inbox & ~tried:
+            self._learn(state, inbox)
+        return self._edges[state]
+
+    def steps(self, closure: Closure) -> Iterator[tuple[int, int]]:
+        """Yield (before, after) for each step that starts in the closure."""
+        for state in closure.states:
+            for edge in self._edges[state]:
+                if not edge.needs & ~closure.messages:
+                    yield state, edge.after
+
+    def signatures(self, states: Iterable[int]) -> frozenset[Signed]:
+        field, facts = self._space.ghosts[self.i], self._space.ghost[self.i].facts
+        numbers = {field.of(state) for state in states} if self._space.signed else ()
+        return frozenset[Signed]().union(*(facts[number][-1] for number in numbers))
+
+    def _learn(self, state: int, inbox: int) -> None:
+        space, messages = self._space, self._messages
+        calls = space.behaviour.calls
+        if state not in self._edges:
+            self._edges[state] = [*self._as_edges(state, 0, space.local_moves(self.i, state))]
+        tried = self._tried.get(state, 0)
+        for bit, envelope in messages.each(inbox & ~tried):
+            for edge in self._as_edges(state, bit, self._arrival(state, bit, envelope)):
+                self._edges[state].append(edge)
+                if edge.after not in self._cause:
+                    self._cause[edge.after] = bit
+                    if self._cause.get(state) == bit:
+                        self._require_end(state, bit, envelope)
+        self._tried[state] = tried | inbox
+        lookups = (inbox & ~tried).bit_count()
+        self._effort.spend(CALL * (space.behaviour.calls - calls) + STATE * lookups)
+
+    def _arrival(self, state: int, bit: int, envelope: Envelope) -> Iterator[Move]:
+        arrive = self._space.forged_arrival if bit & self._messages.forged else self._space.arrival
+        return arrive(self.i, state, envelope)
+
+    def _require_end(self, state: int, bit: int, envelope: Envelope) -> None:
+        """Raise Unsupported if duplicates of this message would keep the proof from terminating."""
+        body = self._space.bodies[self.i]
+        seen = {body.of(state)}
+        while len(seen) <= COPIES:
+            move = next(self._arrival(state, bit, envelope), None)
+            if move is None or body.of(state := state + move.delta) in seen:
+                return
+            seen.add(body.of(state))
+        raise Unsupported(
+            f"each duplicate of {type(envelope.message).__name__} changes {self.pid} again"
+        )
+
+    def _as_edges(self, state: int, needs: int, moves: Iterable[Move]) -> Iterator[Edge]:
+        """Convert moves to edges. A step interrupted by a crash counts as having sent everything if
+        it leaves the same state as a crash after the step, since the rest may be lost anyway.
+        """
+        wholes = dict[Action, Move]()
+        for move in moves:
+            after, sent = state + move.delta, move.sent
+            if not any(isinstance(action, Crash) for action in move.actions[:-1]):
+                wholes[move.actions[-1]] = move
+            elif (whole := wholes.get(move.actions[-1])) and self._crashes_to(state, whole, after):
+                sent += whole.sent
+            yield Edge(needs, after, self._messages.bits(sent), move.traced)
+
+    def _crashes_to(self, state: int, whole: Move, after: int) -> bool:
+        done = state + whole.delta
+        return any(done + crash.delta == after for crash in self._space.crashes(self.i, done))

@@ -1,0 +1,59 @@
+"""Fault budgets in a proof, where each node counts only its own faults."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cache
+from operator import add, le, sub
+
+from playground.model_checker.packed.space import Space
+
+Spent = tuple[int, ...]
+"""A count for each fault budget of the search, such as crashes and timeouts."""
+
+
+class Budgets:
+    """Arithmetic on the fault budgets that are stored in node states. Each state holds the budgets
+    that would remain if no other node failed.
+
+    mask  the bits of the budgets
+    """
+
+    def __init__(self, space: Space) -> None:
+        self._fields = tuple(space.budgets.values())
+        self.mask = sum(field.mask for field in self._fields)
+        self.total = tuple(field.of(space.first) for field in self._fields)
+        self.nothing = (0,) * len(self.total)
+        self.spent = cache(self._spent)
+        self._least = cache(self._least_of)
+        self.within = cache(self._within)
+        self.refunds = cache(self._refunds)
+        self.shares = cache(self._shares)
+        self.together = cache(self._together)
+
+    def least(self, states: Iterable[int]) -> Spent:
+        """Return the minimum of each budget that a node in one of these states has spent."""
+        return self._least(frozenset(map(self.mask.__and__, states)))
+
+    def _least_of(self, lefts: frozenset[int]) -> Spent:
+        return tuple(map(min, zip(*map(self.spent, lefts), strict=True)))
+
+    def _spent(self, left: int) -> Spent:
+        return tuple(map(sub, self.total, (field.of(left) for field in self._fields)))
+
+    def _within(self, left: int, share: Spent) -> bool:
+        return all(map(le, self.spent(left), share))
+
+    def _refunds(self, left: int) -> list[int]:
+        """Return the deltas that turn a state into the same state with one fault fewer."""
+        return [1 << f.at for f, n in zip(self._fields, self.spent(left), strict=True) if n]
+
+    def _shares(self, least: tuple[Spent, ...]) -> list[Spent]:
+        """Return what each node may spend: the total minus the others' minimum."""
+        left = tuple(map(sub, self.total, map(sum, zip(*least, strict=True))))
+        return [tuple(map(add, left, own)) for own in least]
+
+    def _together(self, one: Spent, other: Spent) -> Spent | None:
+        """Return the sum of two amounts, or None if it exceeds the budgets."""
+        both = tuple(map(add, one, other))
+        return both if all(map(le, both, self.total)) else None

@@ -1,0 +1,134 @@
+"""The safety prover, which runs in time slices that alternate with the breadth-first search."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from playground.core import Ask
+from playground.core.crash_bounds import total
+from playground.model_checker.errors import SearchError, Unsupported
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.packed.networks import Widths
+from playground.model_checker.packed.space import Space
+from playground.model_checker.proof.asynchronous import Asynchronous
+from playground.model_checker.proof.effort import CALL, Effort, Pause
+from playground.model_checker.proof.regions import Regions
+from playground.model_checker.proof.rounds import Rounds
+from playground.model_checker.properties.checks import unseen
+from playground.model_checker.result import Result
+from playground.protocol import Property
+
+HEAD_START = 1_500_000
+"""The work that the prover may do before the search continues; about a second."""
+
+SHARE = 10
+"""The units of work that the prover may do per unit of the search's work, after HEAD_START."""
+
+LEAD = 12_000_000
+"""The most work that the prover may do beyond the search's, since a proof may never terminate."""
+
+WIDE = Widths(body=32, ghost=32, copies=16, history=32, time=32)
+"""Field widths so large that memory runs out before they overflow."""
+
+
+class Prover:
+    """The state of a proof attempt.
+
+    proved    no property is violated in any world within the bounds
+    obstacle  why there is no proof, once that is known
+    """
+
+    def __init__(self, properties: tuple[Property, ...]) -> None:
+        self.proved = False
+        self.obstacle = ""
+        self._properties = properties
+        self._effort = Effort()
+        self._regions: Regions | None = None
+
+    @property
+    def bytes(self) -> int:
+        return self._regions.bytes if self._regions else 0
+
+    @property
+    def states(self) -> int:
+        return self._regions.count if self._regions else 0
+
+    def take_turn(self, searched: Space, transitions: int, must_stop: Callable[[], bool]) -> None:
+        """Run the prover for one time slice, sized by the work that the breadth-first search has
+        done.
+
+        Slices get longer, because each one first repeats the work that was interrupted in the last.
+        """
+        effort = self._effort
+        work = transitions + 2 * CALL * searched.behaviour.calls
+        allowed = min(HEAD_START + SHARE * work, LEAD + work)
+        if self.obstacle or allowed < 1.25 * effort.done:
+            return
+        effort.allowed, effort.must_stop = allowed, must_stop
+        try:
+            self._regions = self._regions or self._begin(searched)
+            self._regions.explore()
+            self.proved = True
+        except Pause:
+            pass
+        except Unsupported as unfit:
+            self.give_up(str(unfit))
+        except SearchError as error:
+            self.give_up(f"{error}, though perhaps only beyond these bounds")
+        except RecursionError:
+            self.give_up("duplicate messages nest the state of a node too deeply")
+
+    def give_up(self, obstacle: str) -> None:
+        self.obstacle, self._regions = obstacle, None
+
+    def completed(self, result: Result) -> Result:
+        """Return the search's result, completed by the proof if there is one."""
+        regions = self._regions
+        if regions is None or not self.proved:
+            return replace(result, no_proof=self.obstacle)
+        missed = {checker.property.name for checker in regions.checkers}
+        return replace(
+            result,
+            outcome="complete",
+            stopped=None,
+            frontier=0,
+            states=result.states + regions.count,
+            transitions=result.transitions + regions.steps,
+            calls=regions.space.behaviour.calls,
+            never_reached=tuple(goal for goal in result.never_reached if goal in missed),
+            unseen=unseen(regions.space, self._properties),
+            proof=regions.count,
+            behaviour=regions.space.behaviour,
+        )
+
+    def _begin(self, searched: Space) -> Regions:
+        _require_fit(searched)
+        faults = replace(searched.faults, drops=0, duplicates=0, forgeable=())
+        if faults.forgeries and (searched.faults.duplicates or searched.copies or searched.at_once):
+            faults = replace(faults, forgeries=None)  # one forgery may arrive several times
+        behaviour = Behaviour(searched.start, trusting=True)
+        space = Space(behaviour, faults, widths=WIDE, pairs=searched.pairs)
+        kind = Rounds if space.rounds else Asynchronous
+        return kind(space, self._properties, searched.forgeries, self._effort)
+
+
+def _require_fit(space: Space) -> None:
+    """Raise Unsupported if the model has a feature that proofs do not cover, such as FIFO links.
+
+    Proofs assume that a sent message may arrive at any time and any number of times.
+    """
+    faults, start = space.faults, space.start
+    failures = total(faults.crashes) or faults.drops or start.down or start.crash_points
+    ordered = not all(isinstance(action, Ask) for action in faults.extra)
+    obstacles = {
+        "FIFO links": space.fifo,
+        "links with a capacity, or properties of messages in flight": space.counted,
+        "shared memory": start.rules.memory,
+        "bounded delays": space.timed and space.missed,
+        "fixed time steps": faults.grain,
+        "crashes or losses in rounds": space.rounds and (failures or ordered),
+    }
+    for what, there in obstacles.items():
+        if there:
+            raise Unsupported(f"proofs do not cover {what}")

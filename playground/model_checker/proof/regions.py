@@ -1,0 +1,73 @@
+"""The base class of the region searches for asynchronous and round-based models."""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterable, Sequence
+from typing import NoReturn
+
+from playground.model_checker.errors import Unsupported
+from playground.model_checker.packed.forgeries import Forgery
+from playground.model_checker.packed.space import Space
+from playground.model_checker.proof.automaton import Automaton, Closure
+from playground.model_checker.proof.budgets import Budgets
+from playground.model_checker.proof.checker import RegionChecker
+from playground.model_checker.proof.effort import REGION, Effort
+from playground.model_checker.proof.messages import Messages
+from playground.protocol import Property
+
+# Approximate sizes in bytes.
+OF_REGION = 700
+OF_STATE = 80
+OF_VERDICT = 200
+
+
+class Regions(ABC):
+    """A search of all reachable regions.
+
+    checkers  those of all safety properties, and of the goals that no region has reached yet
+    """
+
+    def __init__(
+        self,
+        space: Space,
+        properties: Iterable[Property],
+        forgeries: Iterable[Forgery],
+        effort: Effort,
+    ) -> None:
+        self.space = space
+        self.effort = effort
+        self.count = self.steps = 0
+        self.messages = Messages(space.start, forgeries)
+        self.budgets = Budgets(space)
+        self.nodes = [Automaton(space, i, self.messages, effort) for i in range(len(space.pids))]
+        self.checkers = [
+            RegionChecker(p, space, self.nodes, self.budgets, effort) for p in properties
+        ]
+        self.begin()
+
+    @abstractmethod
+    def begin(self) -> None:
+        """Create the initial region."""
+
+    @abstractmethod
+    def explore(self) -> None:
+        """Check all regions. Raises Unsupported if there is no proof, or Pause, after which it
+        can be called again.
+        """
+
+    @property
+    def bytes(self) -> int:
+        states = OF_STATE * sum(node.held for node in self.nodes)
+        verdicts = OF_VERDICT * sum(checker.held for checker in self.checkers)
+        return OF_REGION * self.count + states + verdicts + self.space.behaviour.bytes
+
+    def check_region(self, shared: int, region: Sequence[Closure]) -> None:
+        self.effort.spend(REGION)
+        for checker in [checker for checker in self.checkers if checker.finds(shared, region)]:
+            if checker.property.kind != "eventually":
+                self.give_up(checker.property)
+            self.checkers.remove(checker)
+
+    def give_up(self, broken: Property) -> NoReturn:
+        raise Unsupported(f"{broken.name} may be violated, though perhaps only beyond these bounds")

@@ -1,0 +1,222 @@
+"""Checks properties on packed worlds, once for each value of their read sets."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from playground.model_checker.errors import Asymmetric
+from playground.model_checker.packed.networks import Move, StepCache, Steps, Table
+from playground.model_checker.packed.space import Space
+from playground.model_checker.properties.read_sets import Verdicts
+from playground.protocol import Property, Verdict
+from playground.protocol.observations import F, InFlight, Observation, Trace
+
+BATCH = 16
+"""The number of worlds below which checking them one by one is faster."""
+
+
+class Broken(NamedTuple):
+    """A violation of a property in `world`, or by the step `move` from it."""
+
+    property: Property
+    verdict: Verdict
+    world: int
+    move: Move | None = None
+
+
+class _Group:
+    """Properties that are checked together. `read` masks the bits of a world that they have read,
+    and `done` holds the masked worlds that are already checked.
+    """
+
+    def __init__(self, properties: Iterable[Property]) -> None:
+        self.members = list(properties)
+        self.read = 0
+        self.done: set[int] = set()
+
+
+class Checks:
+    """The property checks of one search. A world is checked only if it differs from all earlier
+    ones in the bits that a property reads.
+
+    reached   the goals that held in some world
+    images    returns a world's symmetric images; if a safety property distinguishes them, the check
+              raises Asymmetric
+    """
+
+    def __init__(
+        self,
+        space: Space,
+        properties: Iterable[Property],
+        images: Callable[[int], list[int]] = lambda _: [],
+    ) -> None:
+        properties = tuple(properties)
+        self._images = images
+        self.space = space
+        self.reached: set[str] = set()
+        self._always = _Group(p for p in properties if p.kind == "always")
+        self._goals = _Group(p for p in properties if p.kind == "eventually")
+        self._between = _Group(p for p in properties if p.kind == "between")
+        self._verdicts = {id(p): Verdicts(p, space) for p in properties}  # names need not be unique
+        self._done_steps: set[tuple[int, int]] = set()
+        self._changes = [StepCache(self._changes_of(i)) for i in range(len(space.pids))]
+        for p in self._between.members:
+            self._pair(p, space.first, space.first)
+
+    @property
+    def read(self) -> int:
+        """The bits that state properties have read."""
+        return self._always.read | self._goals.read
+
+    @property
+    def of_steps(self) -> bool:
+        """Whether there is a step (`between`) property."""
+        return bool(self._between.members)
+
+    def worlds(self, worlds: Sequence[int]) -> Broken | None:
+        """Return the first violation in these worlds, if any."""
+        broken = self._ask(self._always, worlds)
+        if self._goals.members:
+            self._ask(self._goals, worlds)
+        return broken
+
+    def holds(self, p: Property, world: int) -> bool:
+        """Return whether the goal holds in this world, and record it if so."""
+        if not self._verdict(self._goals, p, world):
+            return False
+        self.reached.add(p.name)
+        return True
+
+    def steps(self, worlds: Sequence[int]) -> Broken | None:
+        """Return the first violation by a step from these worlds, if any."""
+        if not self._between.members:
+            return None
+        done = self._done_steps
+        watched, table = self.watched()
+        for world in worlds:
+            before = world & watched
+            for mask, changes in table:
+                for delta, move in changes[world & mask]:
+                    if (before, delta) not in done:
+                        if broken := self._step(world, move):
+                            return broken
+                        if self._between.read != watched:  # the read set grew, so start again
+                            return self.steps(worlds)
+                        done.add((before, delta))
+        return None
+
+    def _ask(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
+        """Return the first violation of the group's properties in `worlds`, or None. A property
+        skips worlds that it cannot distinguish from one it has already checked.
+        """
+        if len(worlds) < BATCH or self._images(worlds[0]):
+            return self._ask_each(group, worlds)
+        read, done, new = group.read, group.done, dict[int, int]()
+        for at, world in enumerate(worlds):
+            if (key := world & read) not in done:
+                new.setdefault(key, at)
+        if not new:
+            return None
+        places = list(new.values())
+        distinct, columns = list(new), dict[int, list[int]]()
+        members = [(p, self._verdicts[id(p)]) for p in group.members]
+        todo = [(at, k) for k, (_, v) in enumerate(members) for at in v.unknown(distinct, columns)]
+        for at, k in sorted(todo):
+            p, verdicts = members[k]
+            version = verdicts.version
+            verdict = self._verdict(group, p, worlds[places[at]])
+            if verdicts.version != version or bool(verdict) == (p.kind == "eventually"):
+                # A violation, a goal reached, or a larger read set, which splits the classes.
+                return self._ask_each(group, worlds[places[at] :])
+        done.update(new)
+        return None
+
+    def _ask_each(self, group: _Group, worlds: Sequence[int]) -> Broken | None:
+        done, read = group.done, group.read
+        for world in worlds:
+            if world & read not in done:
+                images = self._images(world)
+                for p in tuple(group.members):
+                    verdict = self._verdict(group, p, world)
+                    if p.kind == "always" and not verdict:
+                        return Broken(p, verdict, world)
+                    others = [self._verdict(group, p, other) for other in images] if images else ()
+                    if p.kind == "always" and not all(others):
+                        raise Asymmetric(p.name)
+                    if p.kind == "eventually" and (verdict or any(others)):
+                        self.reached.add(p.name)
+                        group.members.remove(p)
+                read = group.read
+                done.add(world & read)
+        return None
+
+    def _verdict(self, group: _Group, p: Property, world: int) -> Verdict:
+        verdicts = self._verdicts[id(p)]
+        verdict = verdicts.on(world)
+        if verdicts.read & ~group.read:
+            group.read |= verdicts.read
+            group.done.clear()
+        return verdict
+
+    def watched(self) -> tuple[int, Table]:
+        """Return the bits that step properties read, and a table of the steps that change them."""
+        space, read = self.space, self._between.read
+        table = []
+        for i, changes in enumerate(self._changes):
+            if read & (space.bodies[i].mask | space.ghosts[i].mask):
+                table.append((space.mask(i), changes))
+        if space.rounds or read & space.now.mask:
+            relevant = StepCache(lambda w: self._relevant(w, space.common_moves(w)), False)
+            table.append((-1, relevant))
+        return read, table
+
+    def _changes_of(self, i: int) -> Callable[[int], Steps]:
+        return lambda bits: self._relevant(bits, self.space.local_moves(i, bits))
+
+    def _relevant(self, bits: int, moves: Iterable[Move]) -> Steps:
+        read = self._between.read
+        found: dict[int, Move] = {}
+        for move in moves:
+            delta = (bits + move.delta & read) - (bits & read)
+            if delta:
+                found.setdefault(delta, move)
+        return tuple(found.items())
+
+    def _step(self, world: int, move: Move) -> Broken | None:
+        after = world + move.delta
+        images = [*zip(self._images(world), self._images(after), strict=True)]
+        for p in self._between.members:
+            verdict = self._pair(p, world, after)
+            if not verdict:
+                return Broken(p, verdict, world, move)
+            if not all(self._pair(p, *other) for other in images):
+                raise Asymmetric(p.name)
+            self._pair(p, after, after)  # learn what it will read in the next step
+        return None
+
+    def _pair(self, p: Property, world: int, after: int) -> Verdict:
+        verdicts = self._verdicts[id(p)]
+        verdict = verdicts.on(world, after)
+        if verdicts.read & ~self._between.read:
+            self._between.read |= verdicts.read
+            self._done_steps.clear()
+            for changes in self._changes:
+                changes.clear()
+        return verdict
+
+
+def unseen(space: Space, properties: Iterable[Property]) -> tuple[str, ...]:
+    """Return the safety properties that hold vacuously because their observations stayed empty."""
+    observed = space.start.rules.observed
+    empty = {o for o in observed if not (isinstance(o, InFlight) or any(_all_seen(space, o)))}
+    safe = (p for p in properties if p.kind != "eventually")
+    return tuple(p.name for p in safe if p.sees and empty.issuperset(p.sees))
+
+
+def _all_seen(space: Space, observation: Observation[F]) -> Iterator[Collection[object]]:
+    """Yield every value that an observation had in any world, per node or as a trace."""
+    k = space.behaviour.place(observation)
+    if isinstance(observation, Trace):
+        return (traced[k] for traced in space.histories)
+    return (facts[k] for ghost in space.ghost for facts in ghost.facts)

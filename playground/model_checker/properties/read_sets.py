@@ -1,0 +1,133 @@
+"""Read sets: the observations and node fields that a property depends on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import partial, reduce
+from itertools import filterfalse, repeat
+from operator import and_, or_
+from typing import Any
+
+from playground.model_checker.packed.behaviour import Behaviour, Body
+from playground.model_checker.packed.fields import Facts
+from playground.model_checker.packed.identity import Numbering
+from playground.model_checker.packed.networks import Memo
+from playground.model_checker.packed.space import Space
+from playground.model_checker.properties.view import (
+    ALL,
+    ANY,
+    CLOCK,
+    DOWN,
+    Field,
+    View,
+    asked,
+    watching,
+)
+from playground.protocol import Property, Verdict
+from playground.protocol.observations import Observation, Trace
+from playground.protocol.roles import stack
+
+
+class ReadSet:
+    """The observations of a property, and the node fields that it has read so far."""
+
+    def __init__(self, behaviour: Behaviour, observations: Iterable[Observation[Any]]) -> None:
+        self.fields = frozenset[Field]()
+        self._sets = [behaviour.place(o) for o in observations if not isinstance(o, Trace)]
+
+    def facts(self, facts: Facts) -> Facts:
+        """Return the observed facts that the property reads."""
+        return tuple(facts[k] for k in self._sets)
+
+    def look(self, body: Body) -> tuple[Any, ...]:
+        """Return the projection of a node and its layers onto the read set."""
+        found: list[Any] = [body.down] if DOWN in self.fields else []
+        found += [body.clock] if CLOCK in self.fields else []
+        roles = tuple(role for role, name in self.fields if name == ANY)
+        for _, part in stack(body.role) if roles else ():
+            kind = type(part)
+            if (kind, ALL) in self.fields:
+                found.append(part)
+            elif isinstance(part, roles):
+                seen = [v for name, v in vars(part).items() if (kind, name) in self.fields]
+                found.append((kind, *seen))
+        return tuple(found)
+
+    def evaluate(self, p: Property, space: Space, *worlds: int) -> tuple[Verdict, int]:
+        """Evaluate a property on these worlds, and return its verdict and the bits that it read."""
+        views = [View(space, world, p.sees) for world in worlds]
+        with watching() as fields:
+            verdict = asked(p, *views)
+        self.fields |= fields
+        return verdict, reduce(or_, (view.read for view in views))
+
+
+class Verdicts:
+    """The verdicts of one property, evaluated once for all worlds that it cannot distinguish.
+
+    A deterministic property takes the same path through worlds that agree on everything it has
+    read. So the cache is keyed by the read set, and emptied whenever that grows.
+
+    read     the bits that it depends on
+    version  how often the read set has grown
+    """
+
+    def __init__(self, p: Property, space: Space) -> None:
+        self.read = 0
+        self.version = 0
+        self._property = p
+        self._space = space
+        self._reads = ReadSet(space.behaviour, p.sees)
+        self._forget()
+
+    def on(self, *worlds: int) -> Verdict:
+        """Return the verdict on a world, or on a step from one to the next."""
+        key = self._key(worlds)
+        verdict = self._known.get(key)
+        if verdict is None:
+            fields = self._reads.fields
+            verdict, read = self._reads.evaluate(self._property, self._space, *worlds)
+            if read & ~self.read or self._reads.fields != fields:
+                self.read |= read
+                self.version += 1
+                self._forget()
+                key = self._key(worlds)
+            if verdict or self._property.kind == "eventually":  # `unknown` must not skip violations
+                self._known[key] = verdict
+        return verdict
+
+    def unknown(self, worlds: Sequence[int], columns: dict[int, list[int]]) -> list[int]:
+        """Return the indices of the worlds on which the property must still be evaluated: the first
+        of each group of indistinguishable worlds that has no cached verdict.
+
+        `columns` caches the masked worlds, in reverse order, across properties. The loops use
+        built-ins for speed.
+        """
+        for mask, _ in self._parts:
+            if mask not in columns:
+                columns[mask] = [*map(and_, repeat(mask), reversed(worlds))]
+        looks = [[*map(ids.__getitem__, columns[mask])] for mask, ids in self._parts]
+        if all(map(self._known.__contains__, zip(*looks, strict=True))):
+            return []
+        first = dict(zip(zip(*looks, strict=True), reversed(range(len(worlds))), strict=True))
+        return [first[key] for key in filterfalse(self._known.__contains__, first)]
+
+    def _forget(self) -> None:
+        space, rest = self._space, self.read
+        self._known = dict[tuple[int, ...], Verdict]()
+        self._looks = Numbering()
+        self._parts = list[tuple[int, Memo]]()
+        for i, (body, ghost) in enumerate(zip(space.bodies, space.ghosts, strict=True)):
+            if mask := self.read & (body.mask | ghost.mask):
+                self._parts.append((mask, Memo(partial(self._look, i))))
+                rest &= ~mask
+        if rest or not self._parts:
+            self._parts.append((rest, Memo(int)))
+
+    def _look(self, i: int, bits: int) -> int:
+        space, reads = self._space, self._reads
+        facts = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        return self._looks.number((reads.look(space.body(i, bits)), reads.facts(facts)))
+
+    def _key(self, worlds: tuple[int, ...]) -> tuple[int, ...]:
+        return tuple([ids[world & mask] for world in worlds for mask, ids in self._parts])

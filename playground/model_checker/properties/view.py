@@ -1,0 +1,151 @@
+"""Presents a packed world to a property, and records what the property reads."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from threading import RLock
+from typing import Any, TypeVar
+
+from playground.model_checker.errors import PropertyRaised
+from playground.model_checker.packed.space import Space
+from playground.protocol import Instant, Pid, Property, Role, Verdict
+from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
+
+R = TypeVar("R", bound=Role)
+
+
+Field = tuple[type[Role], str]
+
+ALL = "*"
+"""The pseudo field that stands for a role's entire state."""
+
+ANY = "?"
+"""The pseudo field that stands for the set of nodes and layers that have a role."""
+
+DOWN: Field = (Role, "down")
+CLOCK: Field = (Role, "clock")
+
+
+class _Notes:
+    """A holder for the set that records the node fields read by the property being evaluated."""
+
+    def __init__(self) -> None:
+        self.fields = set[Field]()
+        self.lock = RLock()
+
+    @contextmanager
+    def of(self, fields: set[Field]) -> Iterator[set[Field]]:
+        """Record reads in `fields` for the duration of the block."""
+        before, self.fields = self.fields, fields
+        try:
+            yield fields
+        finally:
+            self.fields = before
+
+
+_NOTES = _Notes()
+
+
+@contextmanager
+def watching() -> Iterator[set[Field]]:
+    """Collect the node fields that are read in the block. Comparing or unpacking a node counts as
+    reading all its fields.
+    """
+    read = object.__getattribute__
+
+    def note(node: Role, name: str) -> Any:
+        if name in ("__dict__", "_hash"):
+            _NOTES.fields.add((type(node), ALL))
+        elif name in read(node, "__dict__"):
+            _NOTES.fields.add((type(node), name))
+        return read(node, name)
+
+    with _NOTES.lock, _NOTES.of(set()) as fields:
+        Role.__getattribute__ = note  # type: ignore[method-assign, assignment]
+        try:
+            yield fields
+        finally:
+            del Role.__getattribute__
+
+
+class View:
+    """The `System` of a packed world. `read` accumulates the bits that are accessed."""
+
+    def __init__(self, space: Space, world: int, sees: tuple[Observation[Any], ...]) -> None:
+        self.read = 0
+        self.tampered = space.start.tampered
+        self._sees = sees
+        self._space = space
+        self._world = world
+
+    def all(self, role: type[R]) -> Sequence[R]:
+        return [node for node, _ in self._parts(role)]
+
+    def up(self, role: type[R]) -> Sequence[R]:
+        _NOTES.fields.add(DOWN)
+        return [node for node, down in self._parts(role) if not down]
+
+    def correct(self, role: type[R]) -> Sequence[R]:
+        corrupt = self._space.start.corrupt
+        return [node for node, _ in self._parts(role) if node.pid not in corrupt]
+
+    def local_time(self, pid: Pid) -> Instant:
+        _NOTES.fields.add(CLOCK)
+        space = self._space
+        i = space.pids.index(pid)
+        self.read |= space.now.mask | space.bodies[i].mask
+        now, clock = space.time(self._world), space.body(i, self._world).clock
+        if now is None or clock is None:
+            raise AttributeError(f"{pid} has no clock: timing is not timed")
+        return clock.shows(now)
+
+    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+        granted(observation, self._sees)
+        space = self._space
+        k = space.behaviour.place(observation)
+        self.read |= space.all_ghosts
+        parts, rest = [], self._world & space.all_ghosts
+        while rest:  # in a large cluster, most nodes have no facts
+            i = bisect_left(space.ghosts, rest.bit_length(), key=lambda field: field.at) - 1
+            parts.append(space.ghost[i].facts[rest >> space.ghosts[i].at][k])
+            rest &= ~space.ghosts[i].mask
+        return frozenset().union(*parts)
+
+    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+        granted(trace, self._sees)
+        space = self._space
+        self.read |= space.history
+        return space.traced(self._world)[space.behaviour.place(trace)]
+
+    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+        """Return the messages of this type in flight. The read set gains the whole network,
+        including messages that the search has not encountered yet.
+        """
+        granted(messages, self._sees)
+        self.read |= self._space.traffic
+        kind, contents = messages.kind, self._space.network.contents(self._world)
+        found = [(e.src, e.dst, e.message) for e in contents if isinstance(e.message, kind)]
+        ordered = self._space.fifo  # keep each FIFO link's order
+        return sorted(found, key=lambda each: each[:2] if ordered else repr(each))
+
+    def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
+        """Return the nodes and layers of a role, each with whether its node is down."""
+        space = self._space
+        found: list[tuple[R, bool]] = []
+        _NOTES.fields.add((role, ANY))
+        with _NOTES.of(set()):  # these reads are ours, not the property's
+            for i in space.members(role):
+                field = space.bodies[i]
+                self.read |= field.mask
+                found += space.behaviour.parts(i, field.of(self._world), role)
+        return found
+
+
+def asked(p: Property, *views: View) -> Verdict:
+    try:
+        return p(*views)
+    except Exception as error:  # the check is protocol code
+        message = f"{type(error).__name__}: {error}"
+        raise PropertyRaised(f"the property {p.name} raised {message}") from error

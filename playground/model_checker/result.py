@@ -1,0 +1,285 @@
+"""The bounds, progress and result of a search."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Literal, NamedTuple
+
+from playground.core import (
+    Action,
+    Ask,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Elapse,
+    Fire,
+    Forge,
+    NotEnabled,
+    Recover,
+    Replay,
+    SetClock,
+    World,
+    perform,
+)
+from playground.core.assumptions import breaches
+from playground.model_checker.errors import Mismatch, SearchError
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.model_checker.traces.causality import reordered
+from playground.protocol import Clash, Property, Verdict
+
+DETERMINISM_CHECKS = 20
+"""The number of times a property is evaluated on a counterexample to detect nondeterminism."""
+
+COVERED = 4
+"""The number of earlier searches, one per choice of Byzantine nodes, kept to report coverage."""
+
+LOST = Clash("it was reached and then became false again")
+
+Outcome = Literal["complete", "bounded", "violation"]
+Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
+Minimal = Literal["shortest", "1-minimal", "circle", "long"]
+
+
+@dataclass(frozen=True)
+class Bounds:
+    """The limits at which a search stops; None means unlimited.
+
+    depth    steps from the start
+    memory   bytes of stored states
+    """
+
+    states: int | None = None
+    depth: int | None = None
+    seconds: float | None = None
+    memory: int | None = None
+
+
+@dataclass(frozen=True)
+class Violation:
+    """A counterexample: a trace from the start of the search that violates a property.
+
+    trace     the core actions
+    world     the final world
+    outside   the assumptions that the trace violates, if any
+    minimal   "shortest": no trace has fewer steps; "1-minimal": no event can be removed; "circle":
+              its last steps form a cycle; "long": minimisation was interrupted
+    """
+
+    property: Property
+    verdict: Verdict
+    trace: tuple[Action, ...]
+    world: World
+    minimal: Minimal = "shortest"
+    outside: tuple[str, ...] = ()
+
+    @classmethod
+    def of(
+        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
+    ) -> Violation:
+        """Replay a trace with `core.step`, and reorder it for readability if it still violates the
+        property, which may depend on the order.
+
+        Raises Mismatch if the trace does not violate the property, and SearchError if the property
+        is nondeterministic.
+        """
+        found = cls._replayed(start, broken, trace, minimal)
+        easier = trace if minimal == "circle" else reordered(start, trace)
+        if easier != trace:
+            with suppress(Mismatch, NotEnabled):
+                same = cls._replayed(start, broken, easier, minimal)
+                if set(same.outside) <= set(found.outside):
+                    return same
+        return found
+
+    @classmethod
+    def _replayed(
+        cls, start: World, broken: Property, trace: tuple[Action, ...], minimal: Minimal
+    ) -> Violation:
+        worlds, left = [start], dict[str, None]()
+        for action in trace:
+            done = perform(worlds[-1], action)
+            left |= {breach.what: None for breach in breaches(worlds[-1], action, done)}
+            worlds.append(done.world)
+        systems = worlds[-2:] if broken.kind == "between" else worlds[-1:]
+        verdicts = [broken(*systems) for _ in range(DETERMINISM_CHECKS)]
+        if any(verdicts) != all(verdicts):
+            message = "it gave two different verdicts on the same state"
+            raise SearchError(f"the property {broken.name} is not deterministic: {message}")
+        verdict = verdicts[0]
+        if verdict:
+            message = f"the search found {broken.name} violated, but core.step does not confirm it"
+            raise Mismatch(message)
+        return cls(broken, verdict, trace, worlds[-1], minimal, tuple(left))
+
+    def phrase(self) -> str:
+        """Return "agreement is violated", or "decided may never be reached"."""
+        missed = self.property.kind == "eventually" and self.verdict != LOST
+        return f"{self.property.name} {'may never be reached' if missed else 'is violated'}"
+
+    def why(self) -> str:
+        return self.property.why(self.verdict)
+
+
+class Progress(NamedTuple):
+    """The progress of a search. `frontier` counts states that are found but not yet expanded."""
+
+    states: int
+    transitions: int
+    depth: int
+    frontier: int
+    seconds: float
+
+    @property
+    def rate(self) -> float:
+        return self.states / self.seconds if self.seconds else 0.0
+
+
+@dataclass(frozen=True)
+class Result:
+    """The outcome and statistics of a search.
+
+    states         distinct worlds, each counted once per remaining fault budget
+    depth          the greatest depth reached
+    stopped        the bound that stopped an incomplete search
+    calls          distinct (node state, event) pairs that were handled
+    never_reached  goals that held in no world
+    unseen         properties whose observations stayed empty
+    odds           the probability that a 64-bit fingerprint collision hid a world; None if exact
+    unfit          why a fast search could not use arrays
+    workers        the number of cluster workers that took part
+    proof          how many of the states were used to prove all remaining states safe
+    no_proof       why there is no such proof, if that is known
+    symmetry       the interchangeable nodes, or why there are none, if symmetry was requested
+    shifted        how many worlds were skipped because they repeat others with higher ballots
+    cycle          the length of such a repeating cycle that avoids the goal
+    behaviour      the node transitions that were explored
+    untried        the bounds that were tighter than the model, such as "no crashes"
+    assumed        the unchecked assumptions under which states were merged
+    not_promised   violations of properties that the model does not promise; the search continued
+    """
+
+    outcome: Outcome
+    start: World
+    states: int
+    transitions: int
+    depth: int
+    frontier: int
+    seconds: float
+    calls: int
+    stopped: Bound | None = None
+    violation: Violation | None = None
+    never_reached: tuple[str, ...] = ()
+    unseen: tuple[str, ...] = ()
+    odds: float | None = None
+    unfit: str = ""
+    workers: int = 0
+    proof: int = 0
+    no_proof: str = ""
+    symmetry: str = ""
+    shifted: int = 0
+    cycle: int = 0
+    behaviour: Behaviour | None = field(default=None, repr=False)
+    untried: tuple[str, ...] = ()
+    assumed: tuple[str, ...] = ()
+    not_promised: tuple[Violation, ...] = ()
+
+    @property
+    def complete(self) -> bool:
+        """Whether every world within the bounds was explored."""
+        return self.outcome == "complete"
+
+    @property
+    def rate(self) -> float:
+        """States per second."""
+        return self.states / self.seconds if self.seconds else 0.0
+
+    def check(self, complete: bool = True) -> Result:
+        """Return the result if the search was complete and found no violation; otherwise raise
+        AssertionError with the trace. `complete=False` also accepts an incomplete search.
+        """
+        __tracebackhide__ = True  # pytest shows the line that called it
+        if self.violation is not None or (complete and not self.complete):
+            raise AssertionError(str(self))
+        return self
+
+    def caveats(self) -> list[str]:
+        """Return the sentences that qualify a verdict without a violation."""
+        found = [f"This assumes that {assumption}." for assumption in self.assumed]
+        if self.untried:
+            bounds = ", ".join(gap for gap in self.untried if not gap.endswith("not checked"))
+            skipped = [gap for gap in self.untried if gap.endswith("not checked")]
+            found.append(f"The model allows more than was tried: {'; '.join([bounds, *skipped])}.")
+        return found
+
+    def __str__(self) -> str:
+        if self.violation is None:
+            how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
+            return "\n".join([f"{self.states} states, {how}; no violation", *self.caveats()])
+        broken = self.violation
+        kind = {
+            "shortest": "a shortest run",
+            "1-minimal": "a minimal run",
+            "circle": "a run",
+            "long": "an unshortened run",
+        }
+        head = f"{broken.property.name} is violated: {broken.why()}"
+        steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
+        left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
+        return f"{head}{left}\n{kind[broken.minimal]} to it:\n{steps}"
+
+
+def merge_results(before: Result | None, result: Result) -> Result:
+    """Merge the results of two searches that differ only in their traitors or their walks."""
+    if before is None:
+        return result
+    if result.behaviour is not None and before.behaviour is not None:
+        result.behaviour.effective |= before.behaviour.effective
+        result.behaviour.forged |= before.behaviour.forged
+        result.behaviour.collisions.merged |= before.behaviour.collisions.merged
+        result.behaviour.earlier = [*before.behaviour.earlier, before.behaviour][:COVERED]
+    bounded = result.violation is None and "bounded" in (before.outcome, result.outcome)
+    return replace(
+        result,
+        outcome="bounded" if bounded else result.outcome,
+        stopped=result.stopped or (before.stopped if bounded else None),
+        states=before.states + result.states,
+        transitions=before.transitions + result.transitions,
+        depth=max(before.depth, result.depth),
+        frontier=before.frontier + result.frontier,
+        seconds=before.seconds + result.seconds,
+        calls=before.calls + result.calls,
+        never_reached=tuple(g for g in result.never_reached if g in before.never_reached),
+        unseen=tuple(p for p in result.unseen if p in before.unseen),
+        proof=before.proof + result.proof,
+        no_proof=before.no_proof if before.stopped else result.no_proof,
+        shifted=before.shifted + result.shifted,
+        symmetry=before.symmetry or result.symmetry,
+        unfit=before.unfit or result.unfit,
+        odds=result.odds if before.odds is None else before.odds + (result.odds or 0),
+        not_promised=before.not_promised + result.not_promised,
+        cycle=before.cycle or result.cycle,
+        workers=max(before.workers, result.workers),
+    )
+
+
+def format_action(action: Action) -> str:
+    """Format an action in approximately the command notation, which needs a session to be exact."""
+    verb = type(action).__name__.lower()
+    match action:
+        case Ask(pid, what, then):
+            return f"{verb} {pid} {' then '.join(map(repr, (what, *then)))}"
+        case Fire(pid, what):
+            return f"{verb} {pid} {what!r}"
+        case Crash(pid, after):
+            return f"crash {pid}" if after is None else f"crash {pid} after={after}"
+        case Elapse(by):
+            return f"advance {by}"
+        case SetClock(pid, rate):
+            return f"clock {pid} rate={rate}"
+        case Recover(pid, amnesia):
+            return f"recover {pid} amnesia" if amnesia else f"recover {pid}"
+        case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e) | Replay(e):
+            return f"{verb} {e!r}"
+    return verb

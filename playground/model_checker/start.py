@@ -1,0 +1,52 @@
+"""Prepares the initial world of a search, and validates its bounds."""
+
+from __future__ import annotations
+
+from playground.core import World
+from playground.core.crash_bounds import budgets as crash_budgets
+from playground.core.world import in_flight_indices
+from playground.model_checker.errors import SearchError
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds
+from playground.protocol import Property
+from playground.protocol.observations import InFlight, Trace
+from playground.values import replace
+
+
+def narrowed(start: World, properties: tuple[Property, ...]) -> World:
+    """Return the world with only the observations that these properties read."""
+    needed = tuple(dict.fromkeys(o for p in properties for o in p.sees))
+    observed = start.rules.observed
+    for p in properties:
+        if p.kind == "between" and any(isinstance(o, Trace | InFlight) for o in p.sees):
+            what = "histories or messages in flight"
+            raise SearchError(f"a search cannot check {p.name}, which compares {what}")
+    if missing := [p.name for p in properties for o in p.sees if o not in observed]:
+        raise SearchError(f"the property {missing[0]} reads an observation that is not recorded")
+    return replace(
+        start,
+        rules=replace(start.rules, observed=needed),
+        ghosts=tuple(start.ghosts[observed.index(o)] for o in needed),
+    )
+
+
+def validate_bounds(start: World, faults: Faults, bounds: Bounds, copies: bool) -> None:
+    crashes = crash_budgets(faults.crashes)
+    for name, bound in (*vars(bounds).items(), *vars(faults).items(), *crashes.items()):
+        if isinstance(bound, int | float) and bound < 0:
+            raise SearchError(f"a bound can't be below 0: {name} is {bound}")
+    if faults.forgeries != 0 and not faults.forgeable:
+        raise SearchError("there is nothing to forge: the protocol offers no finite forgeries")
+    model = start.rules.model
+    if faults.forgeries is None and (
+        model.fifo or model.capacity or in_flight_indices(start.rules.observed)
+    ):
+        raise SearchError("messages in flight matter in this model, so forgeries need a bound")
+    if copies and start.rules.model.capacity:
+        raise SearchError("links have a limited capacity, so duplicates need a bound")
+    if copies and in_flight_indices(start.rules.observed):
+        raise SearchError("a property counts messages in flight, so duplicates need a bound")
+    if copies and model.fifo:
+        raise SearchError("links are FIFO, so duplicates need a bound")
+    if faults.drifts and not model.drift:
+        raise SearchError("no clock may drift in this model; allow it, or leave out the drifts")

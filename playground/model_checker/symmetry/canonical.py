@@ -1,0 +1,305 @@
+"""Canonical forms for symmetry reduction: worlds that are equal up to renaming count as one.
+
+The interchangeable nodes are sorted by a signature without names: their state, and the messages
+from and to them. Ties keep their order, so some equivalent worlds stay distinct; that costs a
+little time but misses no violation. That the protocol really is symmetric is sampled here and
+verified in `detection.py`, and properties are also checked on renamed worlds. Every counterexample
+is replayed with the real names.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+from itertools import combinations, pairwise, permutations
+
+from playground.core import (
+    Action,
+    Crash,
+    Forge,
+    World,
+)
+from playground.core.crash_bounds import members as nodes_of
+from playground.model_checker.errors import Mismatch, SearchError, Unlike
+from playground.model_checker.packed.history import WithHistory
+from playground.model_checker.packed.networks import Memo, Move, PackedBag, Seen, Table
+from playground.model_checker.packed.space import Space
+from playground.model_checker.symmetry.renaming import (
+    Names,
+    renamed,
+    renamed_action,
+    renamed_body,
+    renamed_envelope,
+)
+from playground.protocol import Pid
+from playground.protocol.roles import stack, variables
+from playground.values import text
+
+
+def members(start: World, role: str) -> tuple[Pid, ...]:
+    """Return the nodes of a named role. Raises SearchError if there are fewer than two."""
+    found = nodes_of(start, role)
+    if len(found) < 2:
+        roles = sorted({type(node).__name__ for node in start.nodes.values()})
+        raise SearchError(
+            f"symmetry needs at least two nodes of the role {role}; the roles are "
+            f"{', '.join(roles)}"
+        )
+    return found
+
+
+TRIALS = 1_000
+"""The number of worlds in which the symmetry is tested."""
+
+SMALL = 4
+"""The largest group for which properties are checked under all permutations, not just swaps."""
+
+SAMPLES = 20_000
+"""The number of test renamings after which a larger group is trusted."""
+
+
+def obstacle(space: Space) -> str:
+    """Return why symmetry reduction does not apply to this space, or ""."""
+    if space.fifo:
+        return "symmetry reduction does not support FIFO links"
+    if any(part._makers for node in space.start.nodes.values() for _, part in stack(node)):
+        return "symmetry reduction does not support layers with many instances"
+    return ""
+
+
+def clients(space: Space) -> set[Pid]:
+    return {space.pids[i] for i in space.owners} | space.start.programs.keys()
+
+
+class Symmetry:
+    """A space modulo permutations of nodes that the user has declared interchangeable."""
+
+    trials = TRIALS
+
+    def __init__(self, space: Space, pids: Sequence[Pid]) -> None:
+        if why := obstacle(space):
+            raise SearchError(why)
+        if asked := [pid for pid in pids if pid in clients(space)]:
+            raise SearchError(f"{asked[0]} receives an input, so it differs from the others")
+        self.space = space
+        network = space.network.below if isinstance(space.network, WithHistory) else space.network
+        assert isinstance(network, PackedBag)
+        self._network = network
+        self._group = tuple(pids)
+        self._looks = [Memo(partial(self._number, pid)) for pid in pids]
+        self._numbers: dict[str, int] = {}
+        self._moved: dict[tuple[Pid, ...], list[Memo]] = {}
+        self._fresh = -1
+        self._places = range(len(pids))
+        self._concerning: list[tuple[int, Memo]] = []
+        self._own: list[int] = []
+        self._rest = 0
+        self._tried = set[tuple[int, int, tuple[Action, ...]]]()
+        self._situations = set[tuple[int, int]]()
+        self._others = self._other_orders()
+        self._samples = 0
+        self._compare(space.first)
+
+    def canonical(self, world: int) -> int:
+        """Return the representative of the world's symmetry class."""
+        if self._fresh != self._network.kinds:
+            self._refresh()
+        order = self._order(world)
+        return world if order is None else self._renamed(world, order)
+
+    def images(self, world: int) -> list[int]:
+        """Return the world under the other permutations that are tested."""
+        return [self._by_names(world, order) for order in self._others]
+
+    def verify(self) -> Iterator[None]:
+        """Verify the symmetry on new transitions, yielding wherever the search may stop.
+
+        This does nothing for a declared symmetry; `Detected` overrides it.
+        """
+        return iter(())
+
+    def stop_caching(self, node: int) -> None:
+        """Stop caching a node's steps; see `Space.stop_caching`."""
+        self.space.stop_caching(node)
+
+    def _other_orders(self) -> list[tuple[Pid, ...]]:
+        if len(self._group) <= SMALL:
+            return list(permutations(self._group))[1:]
+        return [self._swapped(a, b) for a, b in combinations(self._group, 2)]
+
+    def _swapped(self, a: Pid, b: Pid) -> tuple[Pid, ...]:
+        return tuple({a: b, b: a}.get(pid, pid) for pid in self._group)
+
+    def _refresh(self) -> None:
+        """Recompute each node's bit masks after new messages have appeared."""
+        space, network = self.space, self._network
+        self._fresh = network.kinds
+        own = [b.mask | g.mask for b, g in zip(space.bodies, space.ghosts, strict=True)]
+        self._own = [mask | inbox for mask, inbox in zip(own, network.inbox, strict=True)]
+        self._concerning = [
+            (self._own[space.pids.index(pid)] | network.sent_by(pid), looks)
+            for pid, looks in zip(self._group, self._looks, strict=True)
+        ]
+        self._own.append(space.history)
+        self._rest = ~0
+        for mask in self._own:
+            self._rest &= ~mask
+
+    def advance(self, worlds: Iterable[int], table: Table, seen: Seen, new: list[int]) -> int:
+        """Expand these worlds like `PackedBag.advance`, and canonicalise their successors."""
+        network, canonical = self.space.network, self.canonical
+        known: set[int] = set()  # successors before canonicalisation
+        count = 0
+        for world in worlds:
+            if self._samples > SAMPLES and len(self._group) > SMALL:
+                self.trials, self._others = 0, []
+            for mask, situations in table:
+                if self.trials and world & mask not in situations and self._is_novel(world):
+                    self.trials -= 1
+                    self._compare(world)
+                steps = situations[world & mask]
+                count += len(steps)
+                for step in steps:
+                    after = network.after(world, step)
+                    if after in seen or after in known:
+                        continue
+                    known.add(after)
+                    if not network.guard & after:  # else the caller sees the overflow
+                        after = canonical(after)
+                    if after not in seen:
+                        seen[after] = world
+                        new.append(after)
+        return count
+
+    def _is_novel(self, world: int) -> bool:
+        """Return whether this world offers a combination of node state and move that is new, and
+        record its combinations.
+        """
+        space, before = self.space, len(self._tried)
+        for i, body in enumerate(space.bodies):
+            bits = world & space.mask(i)
+            if (i, bits) not in self._situations:
+                self._situations.add((i, bits))
+                self._tried.add((i, body.of(bits), ()))  # for the end of a round
+                self._tried |= {(i, body.of(bits), m.actions) for m in space.local_moves(i, bits)}
+        return len(self._tried) > before
+
+    def _compare(self, world: int) -> None:
+        """Test the symmetry in one world: swapping two interchangeable nodes must commute with the
+        moves, and leave the initial world unchanged. Raises Unlike otherwise.
+        """
+        after = self.space.after
+        moves = [move for move in self.space.moves(world) if _is_plain(move)]
+        for a, b in pairwise(self._group):
+            order = self._swapped(a, b)
+            other = self._by_names(world, order)
+            others = [move for move in self.space.moves(other) if _is_plain(move)]
+            reached = {after(other, move) for move in others}
+            expected = {self._by_names(after(world, move), order) for move in moves}
+            if expected != reached or (world == self.space.first != other):
+                role = type(self.space.start.nodes[a]).__name__
+                message = f"{a} and {b} can't be interchanged, though each is a {role}"
+                raise Unlike(f"{message}: they behave differently when swapped", (a, b))
+
+    def _by_names(self, world: int, order: tuple[Pid, ...]) -> int:
+        self._samples += 1
+        if self._fresh != self._network.kinds:
+            self._refresh()
+        return self._renamed(world, order)
+
+    def path(self, seen: Seen, world: int, last: Move | None) -> tuple[Action, ...]:
+        """Return the actions that lead to a world, with the renamings undone."""
+        worlds = [world]
+        while (before := seen[worlds[-1]]) is not None:
+            worlds.append(before)
+        worlds.reverse()
+        true: Names = self._inverse(self._order(self.space.first))
+        actions: list[Action] = []
+        for before, after in pairwise(worlds):
+            move, reached = self._move(before, after)
+            actions += (renamed_action(action, true) for action in move.actions)
+            back = self._inverse(self._order(reached))
+            true = {pid: true.get(back.get(pid, pid), back.get(pid, pid)) for pid in self._group}
+        if last is not None:
+            actions += (renamed_action(action, true) for action in last.actions)
+        return tuple(actions)
+
+    def _move(self, before: int, after: int) -> tuple[Move, int]:
+        for move in self.space.moves(before):
+            reached = self.space.after(before, move)
+            if self.canonical(reached) == after:
+                return move, reached
+        raise Mismatch("a step of the search cannot be reconstructed")
+
+    def _order(self, world: int) -> tuple[Pid, ...] | None:
+        """Return the members in canonical order, or None if they already are."""
+        looks = [look[world & mask] for mask, look in self._concerning]
+        if looks == sorted(looks):
+            return None
+        return tuple([self._group[k] for k in sorted(self._places, key=looks.__getitem__)])
+
+    def _number(self, pid: Pid, bits: int) -> int:
+        """Return the interned index of a node's signature."""
+        return self._numbers.setdefault(self._look(pid, bits), len(self._numbers))
+
+    def _look(self, pid: Pid, bits: int) -> str:
+        """Return a node's signature: its state, facts and messages without the members' names."""
+        space, i = self.space, self.space.pids.index(pid)
+        names = dict.fromkeys(self._group, "\x00other") | {pid: "\x00this"}
+        body = space.body(i, bits)
+        seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        messages = sorted(
+            text((renamed(e.src, names), renamed(e.dst, names), renamed(e.message, names)))
+            for e in self._network.contents(bits)
+        )
+        fields = tuple(value for _, value, _ in variables(body.role, hidden=True))
+        state = text(renamed(fields, names)), sorted(map(text, renamed(body.timers, names)))
+        facts = [sorted(text(renamed(f, names)) for f in kind) for kind in seen]
+        times = body.clock, sorted(map(text, renamed(body.due, names)))
+        return repr((state, body.down, body.crash_point, times, facts, messages))
+
+    def _renamed(self, world: int, order: tuple[Pid, ...]) -> int:
+        """Rename the members so that the k-th in `order` gets the k-th name."""
+        parts = self._moved.get(order)
+        if parts is None:
+            names = self._names(order)
+            parts = self._moved[order] = [
+                *(Memo(partial(self._part, i, names)) for i in range(len(self.space.pids))),
+                Memo(partial(self._renamed_history, names)),
+            ]
+        result = world & self._rest
+        for mask, part in zip(self._own, parts, strict=True):
+            result += part[world & mask]
+        return result
+
+    def _names(self, order: tuple[Pid, ...]) -> Names:
+        return dict(zip(order, self._group, strict=True))
+
+    def _part(self, i: int, names: Names, bits: int) -> int:
+        """Return the renamed bits of one node's state, facts and inbox."""
+        space = self.space
+        j = space.pids.index(names.get(space.pids[i], space.pids[i]))
+        body = renamed_body(space.body(i, bits), space.behaviour.bodies[j][0].role, names)
+        seen = space.ghost[i].facts[space.ghosts[i].of(bits)]
+        facts = tuple(frozenset(renamed(f, names) for f in kind) for kind in seen)
+        part = space.body_id(space.behaviour.body_id(j, body)) << space.bodies[j].at
+        part += space.ghost[j].number(facts) << space.ghosts[j].at
+        return self._network.put(
+            part, [renamed_envelope(e, names) for e in self._network.contents(bits)]
+        )
+
+    def _renamed_history(self, names: Names, bits: int) -> int:
+        return self.space.with_events(0, renamed(self.space.traced(bits), names))
+
+    def _inverse(self, order: tuple[Pid, ...] | None) -> Names:
+        """Return the renaming that undoes `order`."""
+        return {} if order is None else dict(zip(self._group, order, strict=True))
+
+
+def _is_plain(move: Move) -> bool:
+    """Return whether a move is used to test the symmetry. Forgeries are not, nor are mid-step
+    crashes, where the order of node names determines which messages are lost.
+    """
+    return not any(
+        isinstance(a, Forge) or (isinstance(a, Crash) and a.after is not None) for a in move.actions
+    )

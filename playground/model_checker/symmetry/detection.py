@@ -1,0 +1,128 @@
+"""Detects interchangeable nodes. They are not user-declared, so every transition is verified."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator
+from itertools import pairwise
+
+from playground.core import Action, Forge
+from playground.core.crash_bounds import budget_of
+from playground.model_checker.errors import Raised, Unlike
+from playground.model_checker.packed.behaviour import Reaction
+from playground.model_checker.packed.space import Space
+from playground.model_checker.symmetry.canonical import SMALL, Symmetry, clients
+from playground.model_checker.symmetry.renaming import (
+    Names,
+    renamed,
+    renamed_action,
+    renamed_body,
+    renamed_envelope,
+)
+from playground.protocol import Instant, Pid
+
+AUTO = "auto"
+"""The symmetry option that selects the largest group of nodes that behave alike."""
+
+BATCH = 200
+"""The number of transitions verified between two checks of the bounds."""
+
+
+def detected(space: Space, unlike: Collection[tuple[Pid, Pid]]) -> tuple[Pid, ...]:
+    """Return the largest group of nodes that appear interchangeable, or () if there is none.
+
+    `unlike` lists pairs that are known to differ. A group has at most SMALL nodes, so that all its
+    permutations can be tried.
+    """
+    groups, special = list[list[Pid]](), clients(space) | space.start.corrupt
+    for pid in (pid for pid in space.pids if pid not in special):
+        for group in groups:
+            if all((other, pid) not in unlike and _alike(space, other, pid) for other in group):
+                group.append(pid)
+                if len(group) == SMALL:
+                    return tuple(group)
+                break
+        else:
+            groups.append([pid])
+    largest = max([[], *groups], key=len)
+    return tuple(largest) if len(largest) > 1 else ()
+
+
+def _alike(space: Space, a: Pid, b: Pid) -> bool:
+    """Return whether two nodes have the same role and are subject to the same faults."""
+    start, faults, names = space.start, space.faults, {a: b, b: a}
+    if type(start.nodes[a]) is not type(start.nodes[b]):
+        return False
+    crashes = budget_of(start, faults.crashes)
+    return (
+        crashes.get(a) == crashes.get(b)
+        and renamed(start.cuts, names) == start.cuts
+        and {renamed_envelope(e, names) for e in faults.forgeable} == set(faults.forgeable)
+        and all(renamed_action(x, names) == x for x in faults.extra if isinstance(x, Forge))
+    )
+
+
+class Detected(Symmetry):
+    """An automatically detected symmetry, which is verified by rerunning every transition with two
+    adjacent nodes of the group swapped.
+
+    The reruns are verified in turn, so all permutations are eventually covered.
+    """
+
+    trials = 0
+    _verified = 0
+
+    def verify(self) -> Iterator[None]:
+        """Verify all new transitions. Raises Unlike."""
+        while questions := self.space.behaviour.asked_since(self._verified):
+            for question in questions:
+                for a, b in pairwise(self._group):
+                    if not self._commutes({a: b, b: a}, *question):
+                        raise Unlike(f"{a} and {b} can't be interchanged", (a, b))
+                self._verified += 1
+                if not self._verified % BATCH:
+                    yield
+
+    def stop_caching(self, node: int) -> None:
+        """Keep caching, because only cached transitions can be verified."""
+
+    def _commutes(
+        self, names: Names, i: int, body: int, action: Action, now: Instant | None
+    ) -> bool:
+        """Return whether a transition commutes with this renaming."""
+        behaviour, pids = self.space.behaviour, self.space.pids
+        j = pids.index(names.get(pids[i], pids[i]))
+
+        def image(number: int) -> int:
+            state = renamed_body(behaviour.bodies[i][number], behaviour.bodies[j][0].role, names)
+            return behaviour.body_id(j, state)
+
+        own = behaviour.react(i, body, action, now)
+        expected = image(own.body), renamed(own.facts, names), renamed(own.traced, names)
+        sent = Counter(renamed_envelope(e, names) for e in own.sent)
+        # Messages that a crash cuts off count as sent and lost, unless a loss is observable.
+        cut_short = behaviour.bodies[i][body].crash_point is not None
+        lossy = cut_short and not (self.space.missed or self.space.counted)
+        try:
+            return any(
+                (r.body, r.facts, r.traced) == expected
+                and (sent <= Counter(r.sent) if lossy else sent == Counter(r.sent))
+                for r in self._reactions(j, image(body), renamed_action(action, names), now)
+            )
+        except Raised:
+            return False
+
+    def _reactions(
+        self, i: int, body: int, action: Action, now: Instant | None
+    ) -> Iterator[Reaction]:
+        """Yield node `i`'s transition on `action`. If the node has a crash point, also yield the
+        transitions for the other crash points, since renaming changes the order of its sends.
+        """
+        behaviour = self.space.behaviour
+        yield behaviour.react(i, body, action, now)
+        state = behaviour.bodies[i][body]
+        if state.crash_point is not None:
+            cleared = behaviour.body_id(i, state._replace(crash_point=None))
+            effects = behaviour.react(i, cleared, action, now).effects
+            for k in (*self.space.faults.points(effects)[1:effects], effects):
+                yield behaviour.react(i, behaviour.with_crash_point(i, cleared, k), action, now)

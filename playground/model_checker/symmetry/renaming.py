@@ -1,0 +1,73 @@
+"""Renames nodes in states, messages and actions."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from playground.core import (
+    Action,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Envelope,
+    Fire,
+    Forge,
+    Recover,
+    SetClock,
+)
+from playground.model_checker.packed.behaviour import Body
+from playground.protocol import Pid, Role
+from playground.protocol.roles import with_fields
+from playground.values import Map, parts_of, replace
+
+Names = dict[Pid, Pid]
+
+
+def renamed_body(body: Body, other: Role, names: Names) -> Body:
+    """Return one node's state as the state of `other`, which keeps its own constants."""
+    timers = frozenset(renamed(timer, names) for timer in body.timers)
+    due = renamed(body.due, names)
+    return body._replace(role=_role(body.role, other, names), timers=timers, due=due)
+
+
+def _role(role: Role, other: Role, names: Names) -> Role:
+    values = {n: renamed(getattr(role, n), names) for n in role.variables()}
+    layers = {n: _role(getattr(role, n), getattr(other, n), names) for n in role.layers}
+    return with_fields(other, values | layers)
+
+
+def renamed_envelope(e: Envelope, names: Names) -> Envelope:
+    src, dst = names.get(e.src, e.src), names.get(e.dst, e.dst)
+    return replace(e, src=src, dst=dst, message=renamed(e.message, names))
+
+
+def renamed(value: Any, names: Names) -> Any:
+    """Replace node names throughout a value."""
+    match value:
+        case str():
+            return names.get(value, value)
+        case tuple():
+            return tuple.__new__(type(value), [renamed(v, names) for v in value])  # named ones too
+        case frozenset():
+            return frozenset(renamed(v, names) for v in value)
+        case Map():
+            return Map((renamed(k, names), renamed(v, names)) for k, v in value.items())
+    if (parts := parts_of(value)) is None:
+        return value
+    return type(value)(**{name: renamed(v, names) for name, v in parts.items()})
+
+
+def renamed_action(action: Action, names: Names) -> Action:
+    match action:
+        case Deliver(e) | Drop(e) | Duplicate(e) | Forge(e):
+            return type(action)(renamed_envelope(e, names))
+        case Fire(pid, timer):
+            return Fire(names.get(pid, pid), renamed(timer, names))
+        case SetClock(pid):
+            return replace(action, pid=names.get(pid, pid))
+        case Crash(pid, after):
+            return Crash(names.get(pid, pid), after)
+        case Recover(pid, amnesia):
+            return Recover(names.get(pid, pid), amnesia)
+    return action

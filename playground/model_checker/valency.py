@@ -1,0 +1,80 @@
+"""Valence: the decisions that are still reachable from a world."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+from playground.core import World
+from playground.model_checker.engine import run
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds, Progress
+from playground.model_checker.walks.walk import walk
+from playground.protocol import Pid, Property, System
+from playground.protocol.observations import Observation, decisions
+
+WALKS = 300
+"""The number of random walks to try first if there are traitors."""
+
+
+class Valence(NamedTuple):
+    """Up to two values that a correct node can still decide. With two, the world is bivalent. With
+    fewer, it is univalent or cannot decide, provided that the search was complete.
+    """
+
+    values: tuple[Any, ...]
+    complete: bool
+
+    @property
+    def word(self) -> str:
+        """The valence in words: "bivalent", "A-valent", "no decision" or "unknown"."""
+        if len(self.values) > 1:
+            return "bivalent"
+        if not self.complete:
+            return "unknown"
+        return f"{self.values[0]}-valent" if self.values else "no decision"
+
+
+def valency(
+    world: World,
+    faults: Faults = Faults(),
+    bounds: Bounds = Bounds(states=20_000),
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> Valence:
+    """Search for a path to one decision, then for a path to a different one. Only decisions that
+    the world observes count. Raises the same errors as `run`.
+    """
+    seen = decisions(world.rules.observed)
+    values: list[Any] = []
+    while len(values) < 2:
+        wanted = _no_other(seen, tuple(values), world.corrupt)
+        result = None
+        if world.corrupt:  # forgeries have too many orders for an exhaustive search
+            result = walk(world, [wanted], faults, bounds, walks=WALKS, progress=progress)
+        if result is None or result.violation is None:
+            result = run(world, [wanted], faults, bounds, progress=progress)
+        if result.violation is None:
+            return Valence(tuple(values), result.complete)
+        values += sorted(
+            _decided(result.violation.world, seen, world.corrupt) - set(values), key=repr
+        )
+    return Valence(tuple(sorted(values[:2], key=repr)), True)
+
+
+def _no_other(
+    decisions: list[Observation[Any]], values: tuple[Any, ...], traitors: frozenset[Pid]
+) -> Property:
+    return Property(
+        name="no other decision",
+        kind="always",
+        check=lambda system: _decided(system, decisions, traitors).issubset(values),
+        sees=tuple(decisions),
+    )
+
+
+def _decided(
+    system: System, decisions: list[Observation[Any]], traitors: frozenset[Pid]
+) -> set[Any]:
+    """Return the values that correct nodes have decided: the first field of each Decision."""
+    facts = (fact for o in decisions for fact in system.seen(o))
+    return {next(iter(decision)) for pid, decision in facts if pid not in traitors}

@@ -1,0 +1,1 @@
+"""Random walks for `search --walks`, and the runner that they share with the fuzzer."""

@@ -1,0 +1,351 @@
+"""The random runner: the caller chooses an action, and only that action is computed.
+
+A Run is a mutable equivalent of a World.  Node reactions come from `core.perform` through the cache
+of `Behaviour`; this module adds the network, the observers and time.  Nothing that a caller can
+choose from depends on what is cached, so a seed gives the same run in every process.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from copy import copy
+from typing import Any, NamedTuple
+
+from playground.core import (
+    Action,
+    Ask,
+    Corrupt,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Elapse,
+    Envelope,
+    Fire,
+    Forge,
+    Recover,
+    Replay,
+    Tick,
+)
+from playground.core.adversary import is_byzantine
+from playground.core.capacity import first_overfull
+from playground.core.world import in_flight_indices
+from playground.model_checker.errors import Raised
+from playground.model_checker.packed.behaviour import Behaviour, Body, Reaction
+from playground.model_checker.packed.forgeries import Forgery, forgery
+from playground.model_checker.walks.safety import Checker, Snapshot
+from playground.protocol import Choice, Instant, Pid
+from playground.protocol.observations import Trace
+from playground.protocol.roles import taker
+from playground.values import replace
+
+POLL = 32
+"""The number of steps between two calls of `Runner.poll`."""
+
+Change = tuple[int, int, Action, int]
+"""A node's change of state: (node index, state index, action, next state index)."""
+
+
+class Agenda(NamedTuple):
+    """The spontaneous actions of a node in one state.
+
+    options    the options of a pending choice, which comes before anything else
+    deadlines  the real time at which each timer is due, in models with clocks
+    """
+
+    options: list[Fire]
+    timers: list[Fire]
+    deadlines: dict[Fire, Instant]
+
+
+class Runner:
+    """The caches shared by all runs from one world. `poll` may raise an exception to stop a run."""
+
+    def __init__(self, behaviour: Behaviour, poll: Callable[[], None] = lambda: None) -> None:
+        self.behaviour = behaviour
+        self.start = behaviour.start
+        self.poll = poll
+        self.steps = 0
+        self.index = {pid: i for i, pid in enumerate(behaviour.pids)}
+        observed = self.start.rules.observed
+        self.sets = [k for k, o in enumerate(observed) if not isinstance(o, Trace)]
+        self.traces = [(k, o) for k, o in enumerate(observed) if isinstance(o, Trace)]
+        self.observes_network = bool(in_flight_indices(observed))
+        self._agendas: dict[tuple[Pid, int], Agenda] = {}
+        self._forgeries: dict[tuple[Envelope, frozenset[Pid]], Forgery] = {}
+
+    def agenda(self, pid: Pid, number: int) -> Agenda:
+        found = self._agendas.get((pid, number))
+        if found is None:
+            body = self.behaviour.bodies[self.index[pid]][number]
+            found = self._agendas[pid, number] = _agenda(pid, body)
+        return found
+
+    def forgery(self, wanted: Envelope, corrupt: frozenset[Pid]) -> Forgery:
+        found = self._forgeries.get((wanted, corrupt))
+        if found is None:
+            world = replace(self.start, corrupt=corrupt)
+            found = self._forgeries[wanted, corrupt] = forgery(world, wanted)
+        return found
+
+
+def _agenda(pid: Pid, body: Body) -> Agenda:
+    timers = [Fire(pid, timer) for timer in sorted(body.timers, key=repr)]
+    deadlines = {}
+    if body.clock is not None:
+        for fire in timers:
+            due = body.wait(fire.timer)
+            if (when := body.clock.when(due)) is not None:
+                deadlines[fire] = when
+            elif due <= body.clock.reading:  # the clock stopped after the deadline
+                deadlines[fire] = body.clock.at
+    return Agenda([f for f in timers if isinstance(f.timer.bare, Choice)], timers, deadlines)
+
+
+def node_of(action: Any) -> Pid:
+    """Return the node that reacts to an action."""
+    pid: Pid = action.envelope.dst if type(action) is Deliver else action.pid
+    return pid
+
+
+class Run:
+    """One run from the runner's world.
+
+    network  the messages in flight, oldest first
+    changes  the nodes' changes of state since the run was forked or the list was cleared
+    stride   invariants are checked after this many steps that changed something
+    """
+
+    def __init__(self, runner: Runner, checker: Checker, stride: int = 1) -> None:
+        start = runner.start
+        self.runner, self.checker, self.stride = runner, checker, stride
+        self.model, self.pids = start.rules.model, start.rules.pids
+        self.bodies = [0] * len(self.pids)
+        self.network = list(start.network)
+        self.ghosts, self.spoken = start.ghosts, start.spoken
+        self.down, self.corrupt = start.down, start.corrupt
+        self.now = start.time.now if start.time else None
+        self.tampered = start.tampered
+        self.log: list[Action] = []
+        self.changes: list[Change] = []
+        self._changed = False
+        self._unchecked = 0
+
+    def fork(self) -> Run:
+        other = copy(self)
+        other.bodies, other.network, other.log = self.bodies[:], self.network[:], self.log[:]
+        other.changes = []
+        return other
+
+    def snapshot(self) -> Snapshot:
+        network = tuple(self.network) if self.runner.observes_network else ()
+        return Snapshot(
+            tuple(self.bodies), self.ghosts, self.corrupt, self.now, network, self.tampered
+        )
+
+    def body(self, pid: Pid) -> Body:
+        i = self.runner.index[pid]
+        return self.runner.behaviour.bodies[i][self.bodies[i]]
+
+    def agenda(self, pid: Pid) -> Agenda:
+        return self.runner.agenda(pid, self.bodies[self.runner.index[pid]])
+
+    def up(self) -> list[Pid]:
+        return [pid for pid in self.pids if pid not in self.down]
+
+    def timers(self, pid: Pid) -> list[Fire]:
+        """Return a node's timers that may fire now, or the options of its pending choice."""
+        agenda = self.agenda(pid)
+        if agenda.options or self.now is None:
+            return agenda.options or agenda.timers
+        return [fire for fire, when in agenda.deadlines.items() if when <= self.now]
+
+    def next_input(self, pid: Pid) -> Ask | None:
+        """Return the next input of a client whose previous one has been answered."""
+        program = self.body(pid).program
+        return None if program is None or program.busy else Ask(pid, program.inputs[0])
+
+    def until_due(self) -> Instant | None:
+        """Return the time until the next deadline, as `core.enabled.until_due` does."""
+        now, delay = self.now, self.model.delay
+        assert now is not None
+        due = [when for pid in self.pids for when in self.agenda(pid).deadlines.values()]
+        if delay is None:
+            due = [when for when in due if when > now]
+        else:
+            oldest = now - delay
+            sent = (e.at for e in self.network if e.at is not None and e.dst not in self.down)
+            if (first := min((at for at in sent if at >= oldest), default=None)) is not None:
+                due.append(first + delay)
+        return max(min(due), now) - now if due else None
+
+    def reaches(self, envelope: Envelope) -> bool:
+        """Return whether the receiver is up and on the sender's side of any partition."""
+        link = envelope.src, envelope.dst
+        return envelope.dst not in self.down and link not in self.runner.start.cuts
+
+    def head(self, envelope: Envelope) -> Envelope:
+        """Return the oldest message on the link of a message in flight."""
+        return next(e for e in self.network if e.dst == envelope.dst and e.src == envelope.src)
+
+    def enabled(self, action: Action) -> bool:
+        """Return whether the action can happen now, respecting FIFO order and round boundaries."""
+        match action:
+            case Deliver():
+                e = action.envelope
+                if not self.reaches(e) or self.agenda(e.dst).options or e not in self.network:
+                    return False
+                return (not self.model.fifo or self.head(e) == e) and self._fits(action)
+            case Fire(pid):
+                return action in self.timers(pid) and self._fits(action)
+            case Ask(pid, asked):
+                if pid in self.down or self.agenda(pid).options:
+                    return False
+                return taker(self.body(pid).role, type(asked)) is not None and self._fits(action)
+            case Drop(e) | Duplicate(e):
+                return e in self.network and not self.runner.start.rules.accesses(e)
+            case Forge(e):
+                return self.runner.forgery(e, self.corrupt).needs <= self.spoken
+            case Crash(pid):
+                return pid not in self.down and self.body(pid).crash_point is None
+            case Recover(pid):
+                return pid in self.down and self._fits(action)
+            case Tick() if any(map(self.reaches, self.network)):
+                return False
+            case Tick() | Elapse():
+                return not any(self.agenda(pid).options for pid in self.pids)
+        return True
+
+    def _fits(self, action: Action) -> bool:
+        if self.model.capacity is None:
+            return True
+        sent = self.reaction(node_of(action), action).sent
+        return not first_overfull(self.network, sent, self.model.capacity)
+
+    def reaction(self, pid: Pid, action: Action, *before: Action) -> Reaction:
+        """Return what a node would do.  If its handler raises, the exception carries the run, with
+        the actions that would have come `before` this one."""
+        i = self.runner.index[pid]
+        try:
+            return self.runner.behaviour.react(i, self.bodies[i], action, self.now)
+        except Raised as raised:
+            if self.tampered or Forge in map(type, before):
+                return self.runner.behaviour.discard(i, self.bodies[i], action, self.now)
+            raised.actions = (*self.log, *before, action)
+            raise
+
+    def has_effect(self, action: Action, *before: Action) -> bool:
+        if isinstance(action, Tick):
+            up = (pid for pid in self.pids if pid not in self.down)
+            return bool(self.network) or any(self._affects(pid, action) for pid in up)
+        return self._affects(node_of(action), action, *before)
+
+    def _affects(self, pid: Pid, action: Action, *before: Action) -> bool:
+        done = self.reaction(pid, action, *before)
+        changed = done.body != self.bodies[self.runner.index[pid]]
+        return bool(changed or done.effects or done.facts or done.traced)
+
+    def changes_node(self, action: Action) -> bool:
+        pid = node_of(action)
+        return self.reaction(pid, action).body != self.bodies[self.runner.index[pid]]
+
+    def would_change_receiver(self, envelope: Envelope) -> bool:
+        """Return whether a message, in flight or not, would change its receiver or raise."""
+        if not self.reaches(envelope) or self.agenda(envelope.dst).options:
+            return False
+        try:
+            return self.changes_node(Deliver(envelope))
+        except Raised:
+            return True
+
+    def delivered(self) -> list[Envelope]:
+        return [action.envelope for action in self.log if type(action) is Deliver]
+
+    def duplicate_earlier(self, envelope: Envelope) -> None:
+        """Rewrite the run so that a delivered message had been duplicated.  This is valid only
+        where a message can stay in flight unnoticed."""
+        self.log.insert(self.log.index(Deliver(envelope)), Duplicate(envelope))
+        self.network.append(envelope)
+
+    def apply(self, action: Action) -> Sequence[Envelope]:
+        """Take an enabled action and return the messages it sent.  Raises Violated or Raised."""
+        runner = self.runner
+        if not runner.steps % POLL:
+            runner.poll()
+        runner.steps += 1
+        before = self.snapshot() if self.checker.transitions else None
+        self._changed = runner.observes_network
+        sent = self._perform(action)
+        self.network += sent
+        self.log.append(action)
+        if self._changed:
+            if before is not None:
+                self.checker.check_step(before, self.snapshot())
+            self._unchecked += 1
+            if self._unchecked >= self.stride:
+                self.check()
+        return sent
+
+    def check(self) -> None:
+        """Check the invariants now.  Raises Violated."""
+        self._unchecked = 0
+        self.checker.check_state(self.snapshot())
+
+    def _perform(self, action: Action) -> Sequence[Envelope]:
+        match action:
+            case Deliver():
+                self.network.remove(action.envelope)
+            case Drop(e):
+                self.network.remove(e)
+                return ()
+            case Duplicate(e) | Replay(e):
+                return (e,)
+            case Forge(e):
+                made = self.runner.forgery(e, self.corrupt).made
+                self.tampered |= made.genuine
+                return (made,)
+            case Tick():
+                self.network = [e for e in self.network if e.dst not in self.down]
+                return [e for pid in self.up() for e in self._react(pid, action)]
+            case Elapse(by):
+                self._elapse(by)
+                return ()
+            case Corrupt(pid, strategy):
+                self.tampered |= is_byzantine(self.body(pid).role, strategy)
+                self.corrupt |= {pid}
+        return self._react(node_of(action), action)
+
+    def _elapse(self, by: Instant) -> None:
+        assert self.now is not None
+        self.now += by
+        self._changed = True
+        if self.model.delay is not None and self.down:
+            oldest = self.now - self.model.delay
+            self.network = [
+                e for e in self.network if e.dst not in self.down or e.at is None or e.at >= oldest
+            ]
+
+    def _react(self, pid: Pid, action: Action) -> Sequence[Envelope]:
+        done, i = self.reaction(pid, action), self.runner.index[pid]
+        if done.body != self.bodies[i]:
+            self.changes.append((i, self.bodies[i], action, done.body))
+            self.bodies[i], self._changed = done.body, True
+            if self.body(pid).down != (pid in self.down):
+                self.down ^= {pid}
+        if done.facts or done.traced:
+            self._observe(done)
+        return done.sent
+
+    def _observe(self, done: Reaction) -> None:
+        ghosts = list(self.ghosts)
+        if done.facts:
+            *sets, signatures = done.facts
+            if signatures:
+                self.spoken |= signatures
+            for k, facts in zip(self.runner.sets, sets, strict=True):
+                if not facts <= ghosts[k]:
+                    ghosts[k], self._changed = ghosts[k] | facts, True
+        for (k, trace), events in zip(self.runner.traces, done.traced, strict=False):
+            if events:
+                ghosts[k], self._changed = trace.longer(ghosts[k], events), True
+        self.ghosts = tuple(ghosts)

@@ -1,0 +1,169 @@
+"""Checks properties along random runs, once for all states that a property cannot distinguish."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Sequence
+from typing import Any, NamedTuple, TypeVar
+
+from playground.core import Envelope
+from playground.model_checker.errors import SearchError
+from playground.model_checker.packed.behaviour import Behaviour
+from playground.protocol import Instant, Pid, Property, Role
+from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
+
+R = TypeVar("R", bound=Role)
+
+CACHED = 20_000
+"""The maximum number of cached verdicts per property."""
+
+VERDICT_BYTES = 600
+"""The approximate memory that a cached verdict retains."""
+
+
+class Snapshot(NamedTuple):
+    """The state that properties can read. The network is empty unless one of them observes it."""
+
+    bodies: tuple[int, ...]
+    ghosts: tuple[Any, ...]
+    corrupt: frozenset[Pid]
+    now: Instant | None
+    network: tuple[Envelope, ...]
+    tampered: bool
+
+
+class Violated(Exception):
+    """The last state or step of a run violates this property."""
+
+    def __init__(self, broken: Property) -> None:
+        super().__init__(broken.name)
+        self.property = broken
+
+
+class Check:
+    """A property with a cache of its verdicts.
+
+    A verdict is stored under everything that the property has ever read.  Properties are
+    deterministic, so one that finds the same values again also reads nothing else.
+    """
+
+    def __init__(self, behaviour: Behaviour, checked: Property) -> None:
+        self.behaviour = behaviour
+        self.property = checked
+        self.reads_nodes = self.reads_time = False
+        self.roles: set[type[Role]] = set()
+        self.places = {o: behaviour.start.rules.observed.index(o) for o in checked.sees}
+        self.verdicts: dict[Hashable, bool] = {}
+
+    def holds(self, *states: Snapshot) -> bool:
+        verdict = self.verdicts.get(tuple(map(self._key, states)))
+        if verdict is None:
+            try:
+                verdict = bool(self.property(*[_View(self, state) for state in states]))
+            except Exception as error:  # a user's property may raise anything
+                cause = f"{type(error).__name__}: {error}"
+                raise SearchError(f"the property {self.property.name} raised {cause}") from error
+            if len(self.verdicts) >= CACHED:
+                self.verdicts.clear()
+            self.verdicts[tuple(map(self._key, states))] = verdict
+        return verdict
+
+    def stutters(self, before: Snapshot, after: Snapshot) -> bool:
+        """Return whether a step changes nothing that the property reads, as sessions skip those."""
+        old, new = _View(self, before), _View(self, after)
+        return (
+            not self.reads_time
+            and self._key(before._replace(bodies=after.bodies)) == self._key(after)
+            and all(old.parts(role) == new.parts(role) for role in self.roles)
+        )
+
+    def _key(self, state: Snapshot) -> Hashable:
+        return (
+            state.bodies if self.reads_nodes else None,
+            state.now if self.reads_time else None,
+            state.corrupt,
+            state.tampered,
+            state.network,
+            *[state.ghosts[place] for place in self.places.values()],
+        )
+
+
+class Checker:
+    """The properties of a run, by kind."""
+
+    def __init__(self, behaviour: Behaviour, properties: Iterable[Property]) -> None:
+        self._checks = checks = [Check(behaviour, p) for p in properties]
+        self.goals = [c for c in checks if c.property.kind == "eventually"]
+        self._invariants = [c for c in checks if c.property.kind == "always"]
+        self.transitions = [c for c in checks if c.property.kind == "between"]
+        self._global = [c for c in self.transitions if c.property.each is None]
+        self._local_steps: set[tuple[int, int, int]] = set()
+
+    @property
+    def bytes(self) -> int:
+        cached = sum(len(check.verdicts) for check in self._checks) + len(self._local_steps)
+        return VERDICT_BYTES * cached
+
+    def check_state(self, state: Snapshot) -> None:
+        """Check the invariants on a state. Raises Violated."""
+        for check in self._invariants:
+            if not check.holds(state):
+                raise Violated(check.property)
+
+    def check_step(self, before: Snapshot, after: Snapshot) -> None:
+        """Check the step properties; per-node ones once per node transition. Raises Violated."""
+        pairs = enumerate(zip(before.bodies, after.bodies, strict=True))
+        steps = {(i, old, new) for i, (old, new) in pairs if old != new}
+        for check in self._global if steps <= self._local_steps else self.transitions:
+            if not (check.holds(before, after) or check.stutters(before, after)):
+                raise Violated(check.property)
+        self._local_steps |= steps
+
+
+class _View:
+    """A snapshot as the `System` that a property takes."""
+
+    def __init__(self, check: Check, state: Snapshot) -> None:
+        self._check = check
+        self._state = state
+        self.tampered = state.tampered
+
+    def all(self, role: type[R]) -> Sequence[R]:
+        return [node for node, _ in self.parts(role)]
+
+    def up(self, role: type[R]) -> Sequence[R]:
+        return [node for node, down in self.parts(role) if not down]
+
+    def correct(self, role: type[R]) -> Sequence[R]:
+        return [node for node, _ in self.parts(role) if node.pid not in self._state.corrupt]
+
+    def local_time(self, pid: Pid) -> Instant:
+        self._check.reads_nodes = self._check.reads_time = True
+        behaviour, now = self._check.behaviour, self._state.now
+        i = behaviour.pids.index(pid)
+        clock = behaviour.bodies[i][self._state.bodies[i]].clock
+        if now is None or clock is None:
+            raise AttributeError(f"{pid} has no clock: timing is not timed")
+        return clock.shows(now)
+
+    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+        granted(observation, self._check.property.sees)
+        facts: frozenset[tuple[Pid, F]] = self._state.ghosts[self._check.places[observation]]
+        return facts
+
+    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+        granted(trace, self._check.property.sees)
+        events: tuple[tuple[Pid, F], ...] = self._state.ghosts[self._check.places[trace]]
+        return events
+
+    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+        granted(messages, self._check.property.sees)
+        network = type(self._check.behaviour.start.network)()  # for the order of a World
+        for envelope in self._state.network:
+            network = network.put(envelope)
+        return [(e.src, e.dst, e.message) for e in network if isinstance(e.message, messages.kind)]
+
+    def parts(self, role: type[R]) -> list[tuple[R, bool]]:
+        self._check.reads_nodes = True
+        self._check.roles.add(role)
+        parts = self._check.behaviour.parts
+        return [part for i, body in enumerate(self._state.bodies) for part in parts(i, body, role)]

@@ -1,0 +1,160 @@
+"""The strategy of `search --walks`: any move within the fault budgets, all equally likely."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from random import Random
+
+from playground.core import (
+    Action,
+    Ask,
+    Crash,
+    Deliver,
+    Drop,
+    Duplicate,
+    Elapse,
+    Fire,
+    Forge,
+    Recover,
+    SetClock,
+    Tick,
+)
+from playground.core.crash_bounds import budget_of, budgets
+from playground.model_checker.faults import Faults
+from playground.model_checker.walks.runner import Run, node_of
+
+Move = tuple[Action, str]
+"""An action and the budget that pays for it."""
+
+FREE, EXTRA = "free", "extra"
+
+
+class Uniform:
+    """Takes the steps of one walk.
+
+    exact   forgeries travel like other messages, and events without effect are steps too
+    copies  any number of duplicates
+    """
+
+    def __init__(self, run: Run, faults: Faults, random: Random, exact: bool, copies: bool) -> None:
+        self._run, self._faults, self._random, self._exact = run, faults, random, exact
+        model = run.model
+        # Elsewhere a lost message is simply one that never arrives.
+        self._network_matters = bool(
+            exact
+            or model.fifo
+            or model.capacity
+            or model.makes("synchrony")
+            or run.runner.observes_network
+        )
+        self._left: dict[str, float] = {
+            FREE: inf,
+            EXTRA: inf,
+            "drops": faults.drops if self._network_matters else 0,
+            "duplicates": inf if copies else faults.duplicates,
+            "recoveries": faults.recoveries,
+            "timers": inf if faults.timers is None else faults.timers,
+            "forgeries": inf if faults.forgeries is None else faults.forgeries,
+            "drifts": faults.drifts,
+            **budgets(faults.crashes),
+        }
+        self._crash_budget = budget_of(run.runner.start, faults.crashes)
+        self._extra: list[Move] = [(action, EXTRA) for action in faults.extra]
+        self._forgeries_to: list[Move] = [(Forge(e), "forgeries") for e in faults.forgeable]
+
+    def step(self) -> bool:
+        """Take a step, or return False if none is possible."""
+        moves = self._moves()
+        while moves:
+            action, budget = move = moves.pop(int(self._random.random() * len(moves)))
+            if self._run.enabled(action) and self._take(action, budget):
+                self._left[budget] -= 1
+                if budget == EXTRA:
+                    self._extra.remove(move)
+                return True
+        return False
+
+    def _moves(self) -> list[Move]:
+        run, left = self._run, self._left
+        moves: list[Move] = [(Deliver(e), FREE) for e in run.network]
+        moves += self._extra
+        if left["drops"]:
+            moves += [(Drop(e), "drops") for e in run.network]
+        if left["duplicates"]:
+            moves += [(Duplicate(e), "duplicates") for e in run.network]
+        if left["forgeries"]:
+            moves += self._forgeries_to
+        moves += self._node_moves()
+        if run.model.timing == "rounds":
+            moves += [(Tick(), FREE), *((Drop(e), FREE) for e in run.network if e.src in run.down)]
+        moves += self._time_moves()
+        return moves
+
+    def _node_moves(self) -> Iterator[Move]:
+        run, left = self._run, self._left
+        for pid in run.pids:
+            if pid in run.down:
+                if left["recoveries"]:
+                    yield Recover(pid), "recoveries"
+                continue
+            budget = FREE if run.agenda(pid).options else "timers"
+            for fire in run.timers(pid) if left[budget] else ():
+                yield fire, budget
+            if ask := run.next_input(pid):
+                yield ask, FREE
+            if left.get(budget := self._crash_budget.get(pid, "")):
+                yield Crash(pid), budget
+
+    def _time_moves(self) -> Iterator[Move]:
+        run, until = self._run, self._faults.until
+        if run.now is None:
+            return
+        due = run.until_due()
+        for by in sorted({by for by in (due, self._faults.grain) if by}):
+            late = run.model.delay is not None and due is not None and by > due
+            if not late and (until is None or run.now + by <= until):
+                yield Elapse(by), FREE
+        for pid in run.pids if self._left["drifts"] else ():
+            for rate in (1 - run.model.drift, 1 + run.model.drift):
+                yield SetClock(pid, rate), "drifts"
+
+    def _take(self, action: Action, budget: str) -> bool:
+        """Take an action, or return False if it would spend its budget without any effect."""
+        run = self._run
+        if isinstance(action, Forge):
+            run.runner.behaviour.forged.add(type(action.envelope.message))
+        piles_up = self._left[budget] == inf or not self._network_matters
+        if isinstance(action, Forge | Duplicate) and budget != EXTRA and piles_up:
+            return self._inject(action)
+        if budget == "timers" and run.now is None and not (self._exact or run.has_effect(action)):
+            return False
+        if isinstance(action, Tick) and not run.has_effect(action):
+            return False  # else a finished run would spend all its steps on empty rounds
+        self._apply(action)
+        return True
+
+    def _inject(self, action: Forge | Duplicate) -> bool:
+        """Make a forgery or a duplicate, and deliver it in the same step."""
+        run, envelope = self._run, action.envelope
+        if isinstance(action, Forge):
+            envelope = run.runner.forgery(envelope, run.corrupt).made
+        ready = run.reaches(envelope) and not run.agenda(envelope.dst).options
+        if not (ready and run.has_effect(Deliver(envelope), action)):
+            return False
+        run.apply(action)
+        self._apply(Deliver(envelope))
+        return True
+
+    def _apply(self, action: Action) -> None:
+        """Apply an action; its node may crash after some of the effects."""
+        run, random = self._run, self._random
+        if self._faults.crash_points and isinstance(action, Deliver | Fire | Ask | Tick):
+            pid = random.choice(run.pids) if isinstance(action, Tick) else node_of(action)
+            budget = self._crash_budget.get(pid, "")
+            if self._left.get(budget) and run.enabled(Crash(pid)):
+                points = min(run.reaction(pid, action).effects, self._faults.crash_points)
+                if points > 1 and random.random() < 0.25:
+                    self._left[budget] -= 1
+                    run.apply(Crash(pid, random.randrange(1, points)))
+        run.apply(action)

@@ -1,0 +1,252 @@
+"""Sequential specifications of sets, counters and queues, with their `lookahead` pruning."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import Counter as Counted
+from collections.abc import Hashable, Iterable
+from dataclasses import dataclass, field, replace
+from itertools import accumulate
+from typing import Any, ClassVar
+
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.history import (
+    UNKNOWN,
+    History,
+    Invocation,
+    Operation,
+    format_value,
+)
+from playground.protocol.consistency.lookahead import NEVER, Lookahead
+from playground.protocol.consistency.objects import Sequential
+from playground.values import Map
+
+
+class _Bits:
+    """An encoding of sets as integer bit masks, which are about 250 times smaller."""
+
+    def __init__(self) -> None:
+        self._numbers: dict[Hashable, int] = {}
+        self._known: dict[frozenset[Hashable], int] = {}
+
+    def one(self, element: Hashable) -> int:
+        return 1 << self._numbers.setdefault(element, len(self._numbers))
+
+    def all(self, elements: frozenset[Hashable]) -> int:
+        if elements not in self._known:
+            self._known[elements] = sum(map(self.one, elements))
+        return self._known[elements]
+
+    def elements(self, bits: int) -> frozenset[Hashable]:
+        return frozenset(e for e, number in self._numbers.items() if bits >> number & 1)
+
+
+@dataclass(frozen=True)
+class GrowingSet(Sequential[int]):
+    """A grow-only set: `add v`, and `read`, which returns all elements."""
+
+    initial: int = 0
+    bits: _Bits = field(default_factory=_Bits, compare=False, repr=False)
+    name = "set"
+    put = "added"
+    calls: ClassVar[tuple[str, ...]] = ("add", "read")
+
+    def holding(self, elements: Iterable[Hashable]) -> GrowingSet:
+        return replace(self, initial=self.bits.all(frozenset(elements)))
+
+    def apply(self, state: int, call: Invocation) -> tuple[int, Any]:
+        match call.f:
+            case "read":
+                return state, state
+            case "add":
+                return state | self.bits.one(call.value), None
+        raise self.unknown_call(call)
+
+    def agrees(self, answer: Any, result: Any) -> bool:
+        return result is UNKNOWN or answer is None or answer == self.bits.all(result)
+
+    def pure(self, call: Invocation, result: Any) -> bool:
+        return call.f == "read"
+
+    def needed(self, op: Operation) -> int | None:
+        return self.bits.all(op.result) if op.f == "read" else None
+
+    def value(self, state: int) -> frozenset[Hashable]:
+        return self.bits.elements(state)
+
+    def outlook(self, history: History) -> Lookahead:
+        """Return pruning rules for the search: an element that is missing from a read's result must
+        be added after that read.
+        """
+        first = {op.value: op.invoked for op in reversed(_effective(history, "add"))}
+        reads = sorted(_answered(history, "read"), key=lambda op: -op.invoked)
+        there = self.value(self.initial)
+        unexplained = [
+            end
+            for op, end in ((read, read.responded or 0) for read in reads)
+            if any(first.get(e, end) >= end for e in op.result - there)
+        ]
+        lacking: dict[Hashable, int] = {}
+        rest = set(first)
+        for read in reads:
+            lacking |= dict.fromkeys(rest - read.result, read.invoked)
+            rest &= read.result
+
+        def rules_out(state: int, call: Invocation, after: int) -> int:
+            return lacking.get(call.value, NEVER) if state != after else NEVER
+
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
+
+
+@dataclass(frozen=True)
+class Counter(Sequential[int]):
+    """A counter: `add n`, which returns the new sum, and `read`."""
+
+    initial: int = 0
+    name = "counter"
+    calls: ClassVar[tuple[str, ...]] = ("add", "read")
+
+    def apply(self, state: int, call: Invocation) -> tuple[int, Any]:
+        match call.f, call.value:
+            case "read", _:
+                return state, state
+            case "add", int(n):
+                return state + n, state + n
+            case "add", other:
+                raise BadHistory(f"a counter adds integers, not {format_value(other)}")
+        raise self.unknown_call(call)
+
+    def needed(self, op: Operation) -> int | None:
+        return op.result if op.f == "read" else None
+
+    def pure(self, call: Invocation, result: Any) -> bool:
+        return call.f == "read" or call.value == 0
+
+    def outlook(self, history: History) -> Lookahead:
+        """Return pruning rules for the search: if the counter only grows, it must not exceed a
+        read's result before that read.
+        """
+        if any(
+            op.f == "add" and not (isinstance(op.value, int) and op.value >= 0) for op in history
+        ):
+            return Lookahead()
+        reads = sorted(_answered(history, "read"), key=lambda op: op.result)
+        sums = [read.result for read in reads]
+        last = [NEVER, *accumulate((read.invoked for read in reads), max)]
+
+        def rules_out(state: int, call: Invocation, after: int) -> int:
+            return last[bisect_left(sums, after)]
+
+        return Lookahead(rules_out=rules_out)
+
+
+@dataclass(frozen=True)
+class FifoQueue(Sequential[tuple[Hashable, ...]]):
+    """A FIFO queue: `enqueue v`, and `dequeue`, which returns the oldest value or None."""
+
+    initial: tuple[Hashable, ...] = ()
+    name = "queue"
+    put = "enqueued"
+    calls: ClassVar[tuple[str, ...]] = ("enqueue", "dequeue")
+
+    def apply(
+        self, state: tuple[Hashable, ...], call: Invocation
+    ) -> tuple[tuple[Hashable, ...], Any]:
+        match call.f:
+            case "enqueue":
+                return (*state, call.value), None
+            case "dequeue":
+                return (state[1:], state[0]) if state else ((), None)
+        raise self.unknown_call(call)
+
+    def pure(self, call: Invocation, result: Any) -> bool:
+        return call.f == "dequeue" and result is None
+
+    def outlook(self, history: History) -> Lookahead:
+        """Return pruning rules for the search: unique values must be enqueued in the order in which
+        they were dequeued.
+        """
+        came = Counted([*self.initial, *(op.value for op in _effective(history, "enqueue"))])
+        went = [op for op in _answered(history, "dequeue") if op.result is not None]
+        earlier = _predecessors([op for op in went if came[op.result] == 1])
+
+        def rules_out(state: tuple[Hashable, ...], call: Invocation, after: Any) -> int:
+            before = earlier.get(call.value) if call.f == "enqueue" else None
+            return NEVER if before is None or before.result in state else before.invoked
+
+        unexplained = (op.responded or 0 for op in went if not came[op.result])
+        return Lookahead(rules_out=rules_out, unexplained=min(unexplained, default=NEVER))
+
+
+def _predecessors(dequeues: list[Operation]) -> dict[Hashable, Operation]:
+    """Map each dequeued value to the preceding dequeue: of those that ended before the value's own
+    dequeue began, the one that was invoked last.
+    """
+    ended = sorted(dequeues, key=lambda op: op.responded or 0)
+    found: dict[Hashable, Operation] = {}
+    latest, i = None, 0
+    for op in sorted(dequeues, key=lambda op: op.invoked):
+        while ended[i].before(op):
+            latest = ended[i] if latest is None or latest.invoked < ended[i].invoked else latest
+            i += 1
+        if latest is not None:
+            found[op.result] = latest
+    return found
+
+
+@dataclass(frozen=True)
+class UnorderedQueue(Sequential[Map[Hashable, int]]):
+    """A bag: `enqueue v`, and `dequeue v`, which returns whether v was present. `dequeue None`
+    asserts that the bag is empty if `strict`, and is otherwise unconstrained.
+    """
+
+    initial: Map[Hashable, int] = Map()
+    strict: bool = False
+    name = "unordered-queue"
+    put = "enqueued"
+    calls: ClassVar[tuple[str, ...]] = ("enqueue", "dequeue")
+
+    def apply(self, state: Map[Hashable, int], call: Invocation) -> tuple[Map[Hashable, int], Any]:
+        count = state.get(call.value, 0)
+        match call.f:
+            case "enqueue":
+                return state | {call.value: count + 1}, True
+            case "dequeue" if call.value is None:
+                return state, not any(state.values())
+            case "dequeue":
+                return (state | {call.value: count - 1}, True) if count else (state, False)
+        raise self.unknown_call(call)
+
+    def pure(self, call: Invocation, result: Any) -> bool:
+        return call.f == "dequeue" and call.value is None
+
+    def parts(self, history: History) -> Iterable[tuple[Sequential[Any], History]]:
+        """Split the history into one subhistory per element.
+
+        In strict mode, a dequeue that found the bag empty depends on all elements, so a history
+        with such a dequeue stays whole.
+        """
+        blank = [op for op in history if self.pure(op.call, op.result) and op.outcome != "fail"]
+        if self.strict and any(op.outcome == "ok" for op in blank):
+            if any(op.outcome != "ok" for op in blank):
+                raise BadHistory(
+                    "a dequeue without an answer may have removed any element, so empty results "
+                    "can't be checked; leave out --strict"
+                )
+            return ((self, history),)
+        found: dict[Hashable, list[Operation]] = {}
+        for op in history:
+            if not self.pure(op.call, op.result):
+                found.setdefault(op.value, []).append(op)
+        return ((self, part) for part in found.values())
+
+    def words(self, state: Map[Hashable, int]) -> str:
+        return format_value(tuple(e for e, count in state.items() for _ in range(count)))
+
+
+def _effective(history: History, f: str) -> list[Operation]:
+    return [op for op in history if op.f == f and op.outcome != "fail"]
+
+
+def _answered(history: History, f: str) -> list[Operation]:
+    return [op for op in history if op.f == f and op.outcome == "ok" and op.result is not UNKNOWN]

@@ -1,0 +1,458 @@
+"""The linearizability search.
+
+A configuration consists of the object's state and the set of pending operations that have been
+linearized. The search proceeds depth first from one response to the next, and memoizes
+configurations that led nowhere. An operation is linearized only when a response requires it (just
+in time). These reductions keep the search small:
+
+-  A pending read-only operation is linearized as soon as its result matches the state.
+-  Among identical pending operations, the one that responds first goes first, and one of unknown
+  outcome goes last.
+-  A step that makes a later response impossible is pruned (`lookahead`).
+-  An operation of unknown outcome is linearized only if another operation depends on it.
+-  A configuration that has used a subset of the operations of unknown outcome dominates an
+  otherwise equal one.
+-  States that no response distinguishes are merged (`lookahead`).
+-  An operation whose effect is never observed is linearized as soon as another overwrites it.
+-  States and calls are interned, and each transition of the object is computed once.
+
+Source  Wing and Gong, Testing and verifying concurrent objects (1993); Lowe, Testing for
+        linearizability (2017), sections 3 (memo) and 5 (just-in-time linearization).
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from sys import getsizeof
+from time import monotonic
+from typing import Any, NamedTuple
+
+from playground.protocol.consistency.errors import BadHistory
+from playground.protocol.consistency.history import UNKNOWN, History, Invocation, Operation
+from playground.protocol.consistency.lookahead import NEVER, Lookahead
+from playground.protocol.consistency.objects import Sequential
+
+
+class OutOfTime(Exception):
+    """The search reached its deadline without a verdict."""
+
+
+class GaveUp(Exception):
+    """The search reached its effort limit without a verdict."""
+
+
+class TooLarge(BadHistory):
+    """The search would exceed its memory limit."""
+
+
+MAX_PENDING = 30_000_000
+"""The limit on pending operations, summed over all responses. Each takes 8 bytes."""
+
+MAX_BYTES = 1_000_000_000
+"""The limit, in bytes, on the stored states of the object."""
+
+POLL_EFFORT = 20_000
+"""The number of operations examined between two checks of the deadline (a few milliseconds)."""
+
+
+class Kind(NamedTuple):
+    """A class of operations with the same call and the same result."""
+
+    call: Invocation
+    result: Any
+
+
+class Pending(NamedTuple):
+    """A pending operation. Its `bit` is unique among those pending at the same time."""
+
+    bit: int
+    kind: int
+    call: int  # the index of its call, regardless of the result
+    op: Operation
+    pure: bool
+    hidden: bool
+
+
+class Stage(NamedTuple):
+    """The response of one operation, with the operations pending just before it."""
+
+    bit: int
+    op: Operation
+    pures: tuple[Pending, ...]
+    hidden: tuple[Pending, ...]
+    changers: tuple[Pending, ...]  # those that are not read-only, in order of response
+
+
+Path = tuple[Any, Operation] | None
+"""A linearization as a linked list, last operation first: (earlier path, operation)."""
+
+
+class Node(NamedTuple):
+    """A configuration at a stage.
+
+    done    the pending operations that are linearized, as a bit set
+    spent   the operations of unknown outcome that are linearized, as a bit set
+    before  the state before the last operation of unknown outcome, if nothing has depended on that
+            operation yet; otherwise -1
+    """
+
+    stage: int
+    state: int
+    done: int
+    spent: int
+    path: Path
+    before: int = -1
+
+
+class TableEntry(NamedTuple):
+    """A transition: the next state (-1 if the result is impossible), and the position of the last
+    invocation that it rules out.
+    """
+
+    after: int
+    rules_out: int = NEVER
+
+
+IMPOSSIBLE = TableEntry(-1)
+
+
+class StepTable:
+    """The memoized transition table of an object, with interned states and operation kinds."""
+
+    def __init__(self, obj: Sequential[Any], outlook: Lookahead) -> None:
+        self.obj = obj
+        self.outlook = outlook
+        self.unshown = -1  # the index shared by all unobserved states
+        self._numbers: dict[Any, int] = {}
+        self._size = 0
+        self.states: list[Any] = []
+        self.rows: list[dict[int, TableEntry]] = []  # by state and kind
+        self.kinds: list[Kind] = []
+        self._kind_numbers: dict[Kind, int] = {}
+        self._call_numbers: dict[Invocation, int] = {}
+
+    def number(self, state: Any) -> int:
+        found = self._numbers.get(state)
+        if found is None:
+            shown = self.outlook.shown(state)
+            if not shown and self.unshown >= 0:
+                return self.unshown
+            self._size += getsizeof(state)
+            if self._size > MAX_BYTES:
+                raise TooLarge(f"the states of this {self.obj.name} need more than 1 GB of memory")
+            found = self._numbers[state] = len(self.states)
+            self.states.append(state)
+            self.rows.append({})
+            if not shown:
+                self.unshown = found
+        return found
+
+    def kind(self, call: Invocation, result: Any) -> tuple[int, int]:
+        """Return the indices of the operation's kind and of its call."""
+        kind = Kind(call, result)
+        number = self._kind_numbers.setdefault(kind, len(self.kinds))
+        if number == len(self.kinds):
+            self.kinds.append(kind)
+        return number, self._call_numbers.setdefault(call, len(self._call_numbers))
+
+    def take(self, state: int, kind: int) -> TableEntry:
+        row = self.rows[state]
+        step = row.get(kind)
+        if step is None:
+            step = row[kind] = self._step(self.states[state], *self.kinds[kind])
+        return step
+
+    def _step(self, state: Any, call: Invocation, result: Any) -> TableEntry:
+        after, answer = self.obj.apply(state, call)
+        if not self.obj.agrees(answer, result):
+            return IMPOSSIBLE
+        number = self.number(after)
+        return TableEntry(number, self.outlook.rules_out(state, call, self.states[number]))
+
+
+class Indeterminate(NamedTuple):
+    """Identical operations of unknown outcome, oldest first."""
+
+    kind: int
+    call: int
+    members: tuple[tuple[int, int, Operation], ...]  # bit, first pending stage, operation
+
+
+@dataclass(frozen=True)
+class Ordering:
+    """The result of a search.
+
+    path     a linearization, if there is one
+    reached  otherwise, the position of the furthest response that any configuration reached;
+             `certain` if the history before it is known to be linearizable
+    states   otherwise, the observable states that the object could have at that point
+    unshown  otherwise, whether it could also have a state that no response observes
+    tried    the number of configurations visited
+    """
+
+    possible: bool
+    path: Path = None
+    reached: int = 0
+    certain: bool = True
+    states: tuple[Any, ...] = ()
+    unshown: bool = False
+    tried: int = 0
+
+
+class Frontier:
+    """The search over the history of one object.
+
+    deadline  a value of `time.monotonic()`
+    outlook   the pruning derived from the responses; by default the object's full lookahead
+    reuse     let operations of unknown outcome take effect repeatedly. This over-approximation is
+              sound for refuting a history, and needs almost no memoization
+    """
+
+    def __init__(
+        self,
+        history: History,
+        obj: Sequential[Any],
+        deadline: float | None = None,
+        outlook: Lookahead | None = None,
+        reuse: bool = False,
+    ) -> None:
+        self.reuse = reuse
+        self.steps = StepTable(obj, outlook or obj.outlook(history))
+        self.deadline = deadline
+        relevant = [op for op in history if op.outcome != "fail" and not _idle(obj, op)]
+        self.stages = self._stages(relevant)
+        doubtful = [op for op in relevant if op.outcome == "info"]
+        self.indeterminate = self._indeterminate(
+            [op for op in doubtful if not self.steps.outlook.hidden(op.call)]
+        )
+
+    @property
+    def least(self) -> int:
+        """The number of operations that a search examines if it never backtracks."""
+        return sum(2 + len(stage.changers) + len(self.indeterminate) for stage in self.stages)
+
+    def search(self, most: int | None = None) -> Ordering:
+        """Run the search. Raises OutOfTime, or GaveUp after an effort of `most`.
+
+        Effort is roughly the number of operations examined. It is counted rather than timed, so a
+        limit gives the same result on every machine.
+        """
+        tried = effort = checked = 0
+        seen: list[dict[tuple[int, int], list[int]]] = [{} for _ in self.stages]
+        first = Node(0, self.steps.number(self.steps.obj.initial), 0, 0, None)
+        stack: list[Iterator[Node]] = [iter((first,))]
+        while stack:
+            following = next(stack[-1], None)
+            if following is None:
+                stack.pop()
+                continue
+            node = self._settled(following)
+            if node.stage == len(self.stages):
+                return Ordering(True, node.path, tried=tried)
+            spent = seen[node.stage].setdefault((node.state, node.done), [])
+            effort += 1 + len(spent)
+            if _dominated(spent, node.spent):
+                continue
+            effort += len(self.stages[node.stage].changers) + len(self.indeterminate)
+            if most is not None and effort > most:
+                raise GaveUp
+            tried += 1
+            if effort > checked + POLL_EFFORT:
+                self._check_time()
+                checked = effort
+            stack.append(self._next(node))
+        last = max(i for i, nodes in enumerate(seen) if nodes)
+        numbers = sorted({state for state, _ in seen[last]} - {self.steps.unshown})
+        return Ordering(
+            possible=False,
+            reached=self.stages[last].op.responded or 0,
+            states=tuple(self.steps.states[n] for n in numbers),
+            unshown=len(numbers) < len({state for state, _ in seen[last]}),
+            tried=tried,
+        )
+
+    def _settled(self, node: Node) -> Node:
+        """Linearize every matching read, and advance past responses that are already linearized."""
+        stage, state, done, spent, path, before = node
+        take, stages = self.steps.take, self.stages
+        while stage < len(stages):
+            bit, _, pures, hidden, _ = stages[stage]
+            if state == self.steps.unshown:
+                done, path = _all(hidden, done, path)
+            for read in pures:
+                if not done & read.bit and take(state, read.kind).after >= 0:
+                    done |= read.bit
+                    path = (path, read.op)
+            if not done & bit:
+                break
+            done ^= bit
+            stage += 1
+        if done != node.done or stage != node.stage:
+            before = -1
+        return Node(stage, state, done, spent, path, before)
+
+    def _check_time(self) -> None:
+        if self.deadline is not None and monotonic() > self.deadline:
+            raise OutOfTime
+
+    def _next(self, node: Node) -> Iterator[Node]:
+        """Yield the configurations with one more operation linearized, most promising first."""
+        stage, state, done, spent, path, origin = node
+        take, now = self.steps.take, self.stages[stage].op.responded or 0
+        hidden = [one for one in self.stages[stage].hidden if not done & one.bit]
+        nowhere = take(state, hidden[0].kind).after if hidden else -1
+        kinds, calls = set(), set()
+        for one in self.stages[stage].changers:
+            if done & one.bit or one.kind in kinds:
+                continue
+            kinds.add(one.kind)
+            after, rules_out = take(state, one.kind)
+            if origin >= 0 and take(origin, one.kind).after == after:
+                continue
+            if after >= 0 and rules_out <= now:
+                calls.add(one.call)
+                before = done, path
+                if hidden and take(nowhere, one.kind).after == after:
+                    before = _all(hidden, done, path)
+                yield Node(stage, after, before[0] | one.bit, spent, (before[1], one.op))
+        for group in self.indeterminate:
+            if group.call in calls:
+                continue
+            for bit, since, op in group.members:
+                if not spent & bit:
+                    after, rules_out = take(state, group.kind) if since <= stage else IMPOSSIBLE
+                    if origin >= 0 and take(origin, group.kind).after == after:
+                        break
+                    if after >= 0 and after != state and rules_out <= now:
+                        used = spent if self.reuse else spent | bit
+                        yield Node(stage, after, done, used, (path, op), state)
+                    break
+
+    def _stages(self, history: History) -> list[Stage]:
+        """Return one stage per response, in time order. At equal positions, invocations go first.
+
+        Raises TooLarge if too many operations are pending at once.
+        """
+        events = sorted(
+            [(op.responded, 1, i) for i, op in enumerate(history) if op.responded is not None]
+            + [(op.invoked, 0, i) for i, op in enumerate(history) if op.responded is not None]
+        )
+        stages: list[Stage] = []
+        opened: dict[int, Pending] = {}
+        free: list[int] = []
+        pures, hidden, changers = rows = _Row(), _Row(), _Row()
+        budget = MAX_PENDING
+        for _, answer, i in events:
+            if not answer:
+                bit = free.pop() if free else 1 << len(opened)
+                opened[i] = one = self._open(history[i], bit)
+                for row in _rows(one, rows):
+                    row.add(one)
+                continue
+            stages.append(
+                Stage(opened[i].bit, history[i], pures.all(), hidden.all(), changers.all())
+            )
+            one = opened.pop(i)
+            free.append(one.bit)
+            for row in _rows(one, rows):
+                budget -= row.remove(one)
+            if budget < 0:
+                raise TooLarge(f"up to {len(opened) + 1} operations overlap, which is too many")
+            if len(stages) % 1024 == 0:
+                self._check_time()
+        return stages
+
+    def _open(self, op: Operation, bit: int) -> Pending:
+        call = op.call
+        pure, hidden = self.steps.obj.pure(call, op.result), self.steps.outlook.hidden(call)
+        return Pending(bit, *self.steps.kind(call, op.result), op, pure, hidden)
+
+    def _indeterminate(self, operations: list[Operation]) -> tuple[Indeterminate, ...]:
+        """Group identical operations of unknown outcome."""
+        groups: dict[tuple[int, int], list[tuple[int, int, Operation]]] = {}
+        ends = [stage.op.responded or 0 for stage in self.stages]
+        since = 0
+        for i, op in enumerate(sorted(operations, key=lambda op: op.invoked)):
+            while since < len(ends) and ends[since] < op.invoked:
+                since += 1
+            groups.setdefault(self.steps.kind(op.call, op.result), []).append((1 << i, since, op))
+        return tuple(Indeterminate(*numbers, tuple(group)) for numbers, group in groups.items())
+
+
+class _Row:
+    """A list of pending operations, sorted by response time. Its tuple form is cached, so that
+    consecutive stages can share it.
+    """
+
+    def __init__(self) -> None:
+        self._open: list[Pending] = []
+        self._all: tuple[Pending, ...] | None = ()
+
+    def add(self, one: Pending) -> None:
+        insort(self._open, one, key=_due)
+        self._all = None
+
+    def remove(self, one: Pending) -> int:
+        """Remove an operation that has responded, and return the previous length."""
+        count = len(self._open)
+        self._open.remove(one)
+        self._all = None
+        return count
+
+    def all(self) -> tuple[Pending, ...]:
+        if self._all is None:
+            self._all = tuple(self._open)
+        return self._all
+
+
+def _due(one: Pending) -> int:
+    return one.op.responded or 0
+
+
+def _rows(one: Pending, rows: tuple[_Row, _Row, _Row]) -> Iterator[_Row]:
+    """Yield the lists that a pending operation belongs in: either the read-only or the
+    state-changing operations, and also the hidden ones if its effect is never observed.
+    """
+    pures, hidden, changers = rows
+    yield pures if one.pure else changers
+    if one.hidden:
+        yield hidden
+
+
+def unwound(path: Path) -> list[Operation]:
+    """Return the operations of a path, first to last."""
+    order = []
+    while path is not None:
+        path, op = path
+        order.append(op)
+    return order[::-1]
+
+
+def _all(some: Iterable[Pending], done: int, path: Path) -> tuple[int, Path]:
+    """Append each operation of `some` that is not in the bit set `done` to the linearization
+    `path`. Return the new bit set and path.
+    """
+    for one in some:
+        if not done & one.bit:
+            done, path = done | one.bit, (path, one.op)
+    return done, path
+
+
+def _idle(obj: Sequential[Any], op: Operation) -> bool:
+    """Return whether the operation is read-only and has no known result."""
+    return op.result is UNKNOWN and obj.pure(op.call, UNKNOWN)
+
+
+def _dominated(spent: list[int], now: int) -> bool:
+    """Return whether an earlier visit to a configuration makes the current visit redundant.
+
+    `now` is the bit set of the operations of unknown outcome that this visit has used, and `spent`
+    lists those of earlier visits. If none is a subset of `now`, `now` is added to the list.
+    """
+    if any(less & ~now == 0 for less in spent):
+        return True
+    spent[:] = [more for more in spent if now & ~more]
+    spent.append(now)
+    return False

@@ -1,0 +1,290 @@
+"""Histories: client operations as time intervals.
+
+An operation begins with its invocation, ends with its response, and takes effect at an unknown
+instant in between. One operation precedes another if it responds before the other is invoked;
+otherwise they are concurrent.
+
+Source  Herlihy and Wing, Linearizability (1990), section 2; the outcomes are named as in Jepsen.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final, Literal, NamedTuple
+
+from playground.protocol.consistency.errors import BadHistory
+from playground.values import text
+
+Outcome = Literal["ok", "fail", "info"]
+
+
+class Unknown:
+    """The type of an unknown result, which matches any result."""
+
+    def __repr__(self) -> str:
+        return "unknown"
+
+
+UNKNOWN: Final = Unknown()
+
+READS = frozenset({"read", "r"})
+WRITES = frozenset({"write", "w"})
+"""The names of the reads and writes inside a transaction."""
+
+
+class Invocation(NamedTuple):
+    """A call to an object, such as `write` with 3. Different keys name independent objects."""
+
+    f: str
+    value: Hashable = None
+    key: Hashable = None
+
+
+@dataclass(frozen=True, slots=True)
+class Operation:
+    """One operation of one process.
+
+    value      its argument, or None
+    result     its result; UNKNOWN if that is not known or carries no information
+    outcome    "ok": it took effect between `invoked` and `responded`; "fail": it never took effect;
+               "info": it takes effect at any time after `invoked`, or never
+    invoked    the position of its invocation in the history
+    responded  the position of its response; None if there was none, as always for "info"
+    key        the object that it operates on; None if there is only one
+    """
+
+    process: Hashable
+    f: str
+    value: Hashable = None
+    result: Any = UNKNOWN
+    outcome: Outcome = "ok"
+    invoked: int = 0
+    responded: int | None = None
+    key: Hashable = None
+
+    def __post_init__(self) -> None:
+        if (self.responded is None) != (self.outcome == "info"):
+            raise ValueError(f"the response does not fit the outcome {self.outcome!r}: {self}")
+        if self.responded is not None and self.responded < self.invoked:
+            raise ValueError(f"the response precedes the invocation: {self}")
+
+    @property
+    def call(self) -> Invocation:
+        return Invocation(self.f, self.value, self.key)
+
+    def before(self, other: Operation) -> bool:
+        """Return whether this operation ended before the other began."""
+        return self.responded is not None and self.responded < other.invoked
+
+    def concurrent(self, other: Operation) -> bool:
+        return not self.before(other) and not other.before(self)
+
+
+History = Sequence[Operation]
+
+
+@dataclass(frozen=True)
+class CheckResult:
+    """A checker's verdict on a history: true, false or unknown (`holds` is None).
+
+    clash       one sentence that explains a false or unknown verdict
+    operations  the operations that the sentence mentions
+    """
+
+    holds: bool | None
+    clash: str = ""
+    operations: tuple[Operation, ...] = ()
+
+    def __bool__(self) -> bool:
+        return self.holds is True
+
+
+class Recorder:
+    """A builder that pairs invocations with responses. Positions count from 0 unless given.
+
+    A process waits for a response before its next invocation, except after an unknown outcome: then
+    it continues while the old operation may still take effect.
+    """
+
+    def __init__(self) -> None:
+        self._operations: list[Operation] = []
+        self._open: dict[Hashable, int] = {}
+        self._next = 0
+
+    def invoke(
+        self,
+        process: Hashable,
+        f: str,
+        value: Hashable = None,
+        key: Hashable = None,
+        at: int | None = None,
+    ) -> None:
+        """Record an invocation. Raises BadHistory if the process has a pending operation."""
+        if process in self._open:
+            raise BadHistory(
+                f"{format_process(process)} calls {f}, "
+                f"but its {self.pending(process).f} is still pending"
+            )
+        self._open[process] = len(self._operations)
+        self._operations.append(
+            Operation(process, f, value, UNKNOWN, "info", self._position(at), None, key)
+        )
+
+    def pending(self, process: Hashable) -> Operation:
+        """Return the process's pending operation. Raises BadHistory if there is none."""
+        try:
+            return self._operations[self._open[process]]
+        except KeyError:
+            raise BadHistory(
+                f"{format_process(process)} gets a response, but has no pending call"
+            ) from None
+
+    def ok(self, process: Hashable, result: Any = UNKNOWN, at: int | None = None) -> None:
+        """Record that the pending operation took effect and returned `result`."""
+        self._close(process, outcome="ok", result=result, responded=self._position(at))
+
+    def fail(self, process: Hashable, at: int | None = None) -> None:
+        """Record that the pending operation did not take effect and never will."""
+        self._close(process, outcome="fail", responded=self._position(at))
+
+    def info(self, process: Hashable, at: int | None = None) -> None:
+        """Record that the pending operation was abandoned with an unknown outcome."""
+        self._position(at)
+        self._close(process)
+
+    def history(self) -> tuple[Operation, ...]:
+        """Return all operations in order of invocation. Pending ones have an unknown outcome."""
+        return tuple(self._operations)
+
+    def amend(self, process: Hashable, value: Hashable) -> None:
+        """Set the pending operation's argument, if only its response reveals it."""
+        operation = self.pending(process)
+        self._operations[self._open[process]] = replace(operation, value=value)
+
+    def _close(self, process: Hashable, **known: Any) -> None:
+        operation = self.pending(process)
+        self._operations[self._open.pop(process)] = replace(operation, **known)
+
+    def _position(self, at: int | None) -> int:
+        position = self._next if at is None else at
+        self._next = position + 1
+        return position
+
+
+def until(history: History, position: int) -> tuple[Operation, ...]:
+    """Return the prefix up to a position. Operations pending there get an unknown outcome."""
+    return tuple(
+        op
+        if op.responded is not None and op.responded <= position
+        else replace(op, result=UNKNOWN, outcome="info", responded=None)
+        for op in history
+        if op.invoked <= position
+    )
+
+
+def by_key(history: History) -> dict[Hashable, tuple[Operation, ...]]:
+    """Group the operations by key, in order of first use."""
+    parts: dict[Hashable, list[Operation]] = {}
+    for op in history:
+        parts.setdefault(op.key, []).append(op)
+    return {key: tuple(part) for key, part in parts.items()}
+
+
+def by_process(history: History) -> dict[Hashable, tuple[Operation, ...]]:
+    """Group the operations by process in program order, omitting failed ones."""
+    parts: dict[Hashable, list[Operation]] = {}
+    for op in sorted(history, key=lambda op: op.invoked):
+        if op.outcome != "fail":
+            parts.setdefault(op.process, []).append(op)
+    return {process: tuple(part) for process, part in parts.items()}
+
+
+# ---- formatting
+
+
+def format_process(process: Hashable) -> str:
+    """Format a process as "process 3", or return a node's name unchanged."""
+    return f"process {process}" if isinstance(process, int) else str(process)
+
+
+def format_value(value: Any) -> str:
+    """Format a value. A long one is shortened in the middle, since values differ at their ends."""
+    words = "nothing" if value is None else repr(value) if value is UNKNOWN else text(value)
+    return words if len(words) <= 60 else f"{words[:20]} ... {words[-36:]}"
+
+
+def format_operation(op: Operation) -> str:
+    """Describe an operation and its result, if known, as in "process 3 read 2"."""
+    return f"{format_process(op.process)} {_describe(op)}"
+
+
+def _describe(op: Operation) -> str:
+    key = "" if op.key is None else format_value(op.key)
+    of, to, source = (f" {word} {key}" * bool(key) for word in ("of", "to", "from"))
+    known = op.result is not UNKNOWN
+    match op.f, op.value:
+        case (("read" | "get"), _):
+            return (
+                f"read {format_value(op.result)}{source}"
+                if known
+                else f"tried to read {key}".rstrip()
+            )
+        case (("write" | "put"), value):
+            return f"{_done(op, 'wrote', 'write')} {format_value(value)}{to}"
+        case "append", value:
+            return f"{_done(op, 'appended', 'append')} {format_value(value)}{to}"
+        case "cas", (old, new):
+            if op.result is False:
+                return f"could not change {format_value(old)}{of} to {format_value(new)}"
+            return (
+                f"{_done(op, 'changed', 'change')} {format_value(old)}{of} to {format_value(new)}"
+            )
+        case (("acquire" | "release"), _):
+            return f"{_done(op, op.f + 'd', op.f)} the lock"
+        case "add", value:
+            return f"{_done(op, 'added', 'add')} {format_value(value)}{to}"
+        case "enqueue", value:
+            return f"{_done(op, 'enqueued', 'enqueue')} {format_value(value)}{to}"
+        case "dequeue", value:
+            got = op.result if value is None else value
+            if op.outcome == "ok" and got is None:
+                return f"found the queue{of} empty"
+            done = f"dequeued {format_value(got)}" if op.outcome == "ok" else "tried to dequeue"
+            return done + source
+        case "txn", ((_, _, _), *_):
+            return f"{_parts(op)} in one step"
+        case f, value:
+            what = "" if value is None else f" {format_value(value)}"
+            answer = f", answer {format_value(op.result)}" if known else ""
+            return f"{_done(op, 'did', 'do')} {f}{what}{of}{answer}"
+
+
+def _parts(op: Operation) -> str:
+    """Describe a transaction as far as it is known, as in "read 1 from x, and wrote 2 to y"."""
+    asked: Any = op.value
+    results = op.result if op.result is not UNKNOWN else (UNKNOWN,) * len(asked)
+    write = "wrote" if op.outcome == "ok" else "write"
+    parts = []
+    for (f, key, value), result in zip(asked, results, strict=False):
+        if f in WRITES:
+            parts.append(f"{write} {format_value(value)} to {format_value(key)}")
+        elif result is UNKNOWN:
+            parts.append(f"read {format_value(key)}")
+        else:
+            parts.append(f"read {format_value(result)} from {format_value(key)}")
+    return f"{'tried to ' * (op.outcome != 'ok')}{_joined(parts)}"
+
+
+def _done(op: Operation, order: str, verb: str) -> str:
+    return order if op.outcome == "ok" else f"tried to {verb}"
+
+
+def format_operations(operations: Iterable[Operation]) -> str:
+    """Describe several operations, as in "process 1 wrote 2, and process 2 read 1"."""
+    return _joined([format_operation(op) for op in operations])
+
+
+def _joined(words: list[str]) -> str:
+    *most, last = words
+    return f"{', '.join(most)}, and {last}" if most else last

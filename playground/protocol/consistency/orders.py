@@ -1,0 +1,201 @@
+"""Consistency models that order operations but, unlike linearizability, ignore real time.
+
+one_copy_serializable   some order of all operations explains all results
+sequential              some such order also respects program order (Lamport 1979)
+fifo                    for each process, some order of all writes respects program order and
+                        explains that process's results (PRAM: Lipton and Sandberg 1988)
+
+None of them is local, so the object is a store of all keys. Deciding them takes exponential time in
+the worst case (Gibbons and Korach 1997); the checkers are meant for the short histories of lessons.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from time import monotonic
+from typing import Any, NamedTuple
+
+from playground.protocol.consistency.frontier import GaveUp, OutOfTime, Path, StepTable, unwound
+from playground.protocol.consistency.history import (
+    UNKNOWN,
+    CheckResult,
+    History,
+    Operation,
+    by_process,
+    format_operation,
+    format_operations,
+    format_process,
+)
+from playground.protocol.consistency.lookahead import Lookahead
+from playground.protocol.consistency.objects import Sequential, keyed
+
+Chain = Sequence[Operation]
+"""Operations that must take effect in this order."""
+
+
+class Budget:
+    """A limit on a check, in seconds or in configurations. The latter is reproducible."""
+
+    def __init__(self, seconds: float | None = None, most: int | None = None) -> None:
+        self.most = most
+        self.tried = 0
+        self._deadline = None if seconds is None else monotonic() + seconds
+        self.over = f"within {seconds:g} seconds" if seconds else f"after {most} configurations"
+
+    def spend(self) -> None:
+        """Count one configuration. Raises OutOfTime or GaveUp when the budget is exhausted."""
+        self.tried += 1
+        if self.most is not None and self.tried > self.most:
+            raise GaveUp
+        if self.tried % 256 == 0 and self._deadline is not None and monotonic() > self._deadline:
+            raise OutOfTime
+
+
+def one_copy_serializable(
+    history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
+) -> CheckResult:
+    """Check whether any order of the operations explains all results.
+
+    seconds, most  limits on time and configurations, after which the verdict is unknown
+    """
+    chains = [(op,) for op in history if op.outcome != "fail"]
+    return _check("order of the operations explains", chains, obj, Budget(seconds, most))
+
+
+def sequential(
+    history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
+) -> CheckResult:
+    """Check whether an order that respects program order explains all results."""
+    what, chains = "order that respects program order explains", by_process(history)
+    return _check(what, list(chains.values()), obj, Budget(seconds, most))
+
+
+def fifo(
+    history: History, obj: Sequential[Any], seconds: float | None = None, most: int | None = None
+) -> CheckResult:
+    """Check whether each process sees every other process's writes in program order."""
+    lines, budget = by_process(history), Budget(seconds, most)
+    for process, own in lines.items():
+        others = (map(_without_result, line) for other, line in lines.items() if other != process)
+        try:
+            if find_order([own, *map(tuple, others)], keyed(obj), budget) is None:
+                seen = f"what {format_process(process)} saw: {format_operations(own)}"
+                clash = f"no order of all writes explains {seen}"
+                return CheckResult(False, clash, own)
+        except (OutOfTime, GaveUp):
+            return CheckResult(None, f"no answer {budget.over}")
+    return CheckResult(True)
+
+
+def _check(what: str, chains: Sequence[Chain], obj: Sequential[Any], budget: Budget) -> CheckResult:
+    store = keyed(obj)
+    try:
+        if find_order(chains, store, budget) is not None:
+            return CheckResult(True)
+    except (OutOfTime, GaveUp):
+        return CheckResult(None, f"no answer {budget.over}")
+    culprit = _culprit(chains, store, budget)
+    clash = f"no {what} all results"
+    if culprit:
+        clash += f"; the offending one: {format_operation(culprit[0])}"
+    return CheckResult(False, clash, culprit)
+
+
+def _culprit(
+    chains: Sequence[Chain], obj: Sequential[Any], budget: Budget
+) -> tuple[Operation, ...]:
+    """Find the operation to blame for a violation: the latest one such that a valid order exists if
+    its result is ignored. Return it in a tuple, or () if none is found within the budget.
+    """
+    answers = [op for chain in chains for op in chain if op.result is not UNKNOWN]
+    for culprit in sorted(answers, key=lambda op: -op.invoked):
+        without = [
+            [_without_result(op) if op is culprit else op for op in chain] for chain in chains
+        ]
+        try:
+            if find_order(without, obj, budget) is not None:
+                return (culprit,)
+        except (OutOfTime, GaveUp):
+            break
+    return ()
+
+
+def _without_result(op: Operation) -> Operation:
+    return replace(op, result=UNKNOWN)
+
+
+# ---- the search
+
+
+class _Node(NamedTuple):
+    done: int
+    state: int
+    path: Path
+
+
+class _Task(NamedTuple):
+    """An operation that may be ordered once all operations in the bit set `needs` are."""
+
+    bit: int
+    needs: int
+    kind: int
+    pure: bool
+    op: Operation
+
+
+def find_order(
+    chains: Iterable[Chain], obj: Sequential[Any], budget: Budget | None = None
+) -> tuple[Operation, ...] | None:
+    """Return an order that respects each chain and explains all results, or None.
+
+    Operations of unknown outcome may be omitted, and no operation waits for them. Raises OutOfTime
+    or GaveUp.
+    """
+    steps = StepTable(obj, Lookahead())
+    tasks, due = _tasks(chains, steps)
+    seen: set[tuple[int, int]] = set()
+    stack = [_Node(0, steps.number(obj.initial), None)]
+    while stack:
+        node = _settled(stack.pop(), tasks, steps)
+        if node.done & due == due:
+            return tuple(unwound(node.path))
+        if (node.done, node.state) in seen:
+            continue
+        seen.add((node.done, node.state))
+        if budget is not None:
+            budget.spend()
+        for task in reversed(tasks):
+            if not node.done & task.bit and task.needs & ~node.done == 0:
+                after = steps.take(node.state, task.kind).after
+                if after >= 0:
+                    stack.append(_Node(node.done | task.bit, after, (node.path, task.op)))
+    return None
+
+
+def _settled(node: _Node, tasks: Sequence[_Task], steps: StepTable) -> _Node:
+    """Order every read that matches the current state; delaying a read never helps."""
+    done, state, path = node
+    reads = [task for task in tasks if task.pure and steps.take(state, task.kind).after >= 0]
+    while ready := [t for t in reads if not done & t.bit and t.needs & ~done == 0]:
+        for task in ready:
+            done, path = done | task.bit, (path, task.op)
+    return _Node(done, state, path)
+
+
+def _tasks(chains: Iterable[Chain], steps: StepTable) -> tuple[list[_Task], int]:
+    """Return the tasks in order of invocation, and the bit set of the mandatory ones."""
+    tasks: list[_Task] = []
+    due = 0
+    for chain in chains:
+        needs = 0
+        for op in chain:
+            pure = steps.obj.pure(op.call, op.result)
+            if pure and op.result is UNKNOWN:
+                continue
+            bit = 1 << len(tasks)
+            tasks.append(_Task(bit, needs, steps.kind(op.call, op.result)[0], pure, op))
+            if op.outcome == "ok":
+                needs = bit
+                due |= bit
+    return sorted(tasks, key=lambda task: task.op.invoked), due

@@ -1,0 +1,143 @@
+"""Checkers for Lamport's safe, regular and atomic registers.
+
+safe     a read that overlaps no write returns the last value written
+regular  a read returns the last value written before it, or the value of a concurrent write
+atomic   linearizable: regular, and without new-old inversions
+
+"The last value" assumes one writer. With several, a write counts as the last unless another write
+lies entirely between it and the read. A write of unknown outcome overlaps everything after its
+invocation.
+
+Source  Lamport, On interprocess communication (1986); several writers as in Shao, Pierce and Welch,
+        Multi-writer consistency conditions (2003), the weakest of their definitions.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Callable, Hashable
+from dataclasses import replace
+from itertools import accumulate
+
+from playground.protocol.consistency.errors import BadHistory, unknown
+from playground.protocol.consistency.history import (
+    UNKNOWN,
+    CheckResult,
+    History,
+    Operation,
+    by_key,
+    format_operation,
+    format_operations,
+    format_value,
+)
+from playground.protocol.consistency.linear import LinearizabilityResult, linearizable
+from playground.protocol.consistency.objects import Register
+
+
+def safe(history: History, initial: Hashable = None) -> CheckResult:
+    """Check that each read that overlaps no write returns the last value written."""
+    return _check(history, initial, _safe)
+
+
+def regular(history: History, initial: Hashable = None) -> CheckResult:
+    """Check that each read returns the last value written or that of a concurrent write."""
+    return _check(history, initial, _regular)
+
+
+def atomic(
+    history: History, initial: Hashable = None, seconds: float | None = None
+) -> LinearizabilityResult:
+    """Check that the history is linearizable."""
+    plain = [replace(op, f="read" if is_read(op) else "write") for op in history]
+    return linearizable(plain, Register(initial), seconds)
+
+
+def is_read(op: Operation) -> bool:
+    """Return True for a read and False for a write. Raises BadHistory for anything else."""
+    if op.f in ("read", "get"):
+        return True
+    if op.f in ("write", "put"):
+        return False
+    raise BadHistory(unknown("operation of a register", op.f, ("read", "write")))
+
+
+Check = Callable[["_Writes", Operation, Hashable], bool]
+
+
+def _check(history: History, initial: Hashable, check: Check) -> CheckResult:
+    for part in by_key(history).values():
+        writes = _Writes([op for op in part if not is_read(op) and op.outcome != "fail"])
+        for read in part:
+            informative = is_read(read) and read.outcome == "ok" and read.result is not UNKNOWN
+            if informative and not check(writes, read, initial):
+                return _refuted(writes, read, initial, check is _safe)
+    return CheckResult(True)
+
+
+def _safe(writes: _Writes, read: Operation, initial: Hashable) -> bool:
+    return writes.overlap(read) or _regular(writes, read, initial)
+
+
+def _regular(writes: _Writes, read: Operation, initial: Hashable) -> bool:
+    settled = writes.settled(read)
+    if settled == NEVER and read.result == initial:
+        return True
+    return writes.may_return(read, settled)
+
+
+NEVER = -1
+UNBOUNDED = 1 << 62
+
+
+class _Writes:
+    """An index of the writes to one key.
+
+    ended     the sorted response positions; `latest` is the running maximum of their invocations
+    called    the sorted invocation positions
+    by_value  for each value, its sorted invocations and the running maximum of their responses
+    """
+
+    def __init__(self, writes: list[Operation]) -> None:
+        self.all = writes
+        over = sorted((w.responded, w.invoked) for w in writes if w.responded is not None)
+        self.ended = [end for end, _ in over]
+        self.latest = [NEVER, *accumulate((call for _, call in over), max)]
+        self.called = sorted(w.invoked for w in writes)
+        self.by_value: dict[Hashable, tuple[list[int], list[int]]] = {}
+        for write in sorted(writes, key=lambda w: w.invoked):
+            calls, ends = self.by_value.setdefault(write.value, ([], []))
+            calls.append(write.invoked)
+            end = UNBOUNDED if write.responded is None else write.responded
+            ends.append(max(end, ends[-1]) if ends else end)
+
+    def settled(self, read: Operation) -> int:
+        """Return the latest invocation of a write that ended before the read, or NEVER. Any write
+        that ended before that position has certainly been overwritten.
+        """
+        return self.latest[bisect_left(self.ended, read.invoked)]
+
+    def overlap(self, read: Operation) -> bool:
+        assert read.responded is not None
+        begun = bisect_right(self.called, read.responded)
+        return begun > bisect_left(self.ended, read.invoked)
+
+    def may_return(self, read: Operation, settled: int) -> bool:
+        """Return whether a concurrent or latest preceding write wrote the value that was read."""
+        assert read.responded is not None
+        calls, ends = self.by_value.get(read.result, ([], []))
+        begun = bisect_right(calls, read.responded)
+        return begun > 0 and ends[begun - 1] >= settled
+
+
+def _refuted(writes: _Writes, read: Operation, initial: Hashable, safe: bool) -> CheckResult:
+    """Return a false verdict that lists the values the read was allowed to return."""
+    settled = writes.settled(read)
+    before = [w for w in writes.all if w.before(read) and (w.responded or 0) >= settled]
+    overlapping = [] if safe else [w for w in writes.all if w.concurrent(read)]
+    allowed = [*before, *overlapping]
+    values = [write.value for write in allowed] + [initial] * (not before)
+    expected = " or ".join(dict.fromkeys(map(format_value, values)))
+    why = f": {format_operations(allowed)}" if allowed else ""
+    return CheckResult(
+        False, f"{format_operation(read)}, but should have read {expected}{why}", (*allowed, read)
+    )

@@ -1,0 +1,79 @@
+"""Connects to a cluster for a search, and loads the protocol on its workers."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from hashlib import blake2b
+from pathlib import Path
+from types import ModuleType
+from typing import TYPE_CHECKING, Any
+
+from playground.catalog import catalog
+from playground.catalog.catalog import ProtocolFile
+from playground.core import World
+from playground.model_checker.errors import SearchError
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds
+from playground.protocol import Property
+from playground.text.errors import BadInput
+
+if TYPE_CHECKING:
+    from playground.model_checker.cluster.connection import Cluster
+    from playground.model_checker.cluster.distribute import Distributed
+
+
+@contextmanager
+def reached(address: str, symmetry: str, fast: bool) -> Iterator[Cluster | None]:
+    """Connect to the cluster at `address`, or yield None if that is "". Raises BadInput if it is
+    unreachable or does not support these options.
+    """
+    if not address:
+        yield None
+        return
+    from playground.model_checker.cluster.connection import connect
+
+    try:
+        with connect(address, symmetry, fast) as cluster:
+            yield cluster
+    except SearchError as error:
+        raise BadInput(str(error)) from error
+
+
+def search_on(
+    cluster: Cluster, protocol: ProtocolFile, start: World, properties: Iterable[Property],
+    faults: Faults, bounds: Bounds, **how: Any,
+) -> Distributed:  # fmt: skip
+    """Run `distribute.search` on a protocol that the workers load by name."""
+    from playground.model_checker.cluster.distribute import search
+
+    load_it = loader(protocol)
+    homes = [protocol.module]
+    return search(cluster, start, properties, faults, bounds, load=load_it, homes=homes, **how)
+
+
+def loader(protocol: ProtocolFile) -> partial[dict[str, ModuleType]]:
+    """Return a picklable function that loads this version of a protocol on a worker."""
+    return partial(load, protocol.place, _digest(protocol.module))
+
+
+def load(place: str, digest: bytes) -> dict[str, ModuleType]:
+    """Load a protocol on a worker, and return those of its modules that can't be imported by name.
+    Raises SearchError if the protocol is missing or differs.
+    """
+    try:
+        protocol = catalog.load(place).whole()
+    except BadInput as error:
+        raise SearchError(f"a worker can't load the protocol: {error}") from error
+    if _digest(protocol.module) != digest:
+        raise SearchError(f"a worker has a different version of {place}")
+    name = protocol.module.__name__
+    names = (name, f"{name}_wrong", f"{name}_traitor") if place.lower().endswith(".py") else ()
+    return {name: sys.modules[name] for name in names if name in sys.modules}
+
+
+def _digest(module: ModuleType) -> bytes:
+    """Return a hash of the module's source."""
+    return blake2b(Path(str(module.__file__)).read_bytes(), digest_size=16).digest()

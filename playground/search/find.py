@@ -1,0 +1,370 @@
+"""Searches from a session's current state for violations, for paths to goals, and for valence."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import cache, partial
+from typing import Any
+
+from playground.catalog.program_names import is_program
+from playground.catalog.scenario import Scenario
+from playground.core import (
+    Action,
+    Ask,
+    Corrupt,
+    Forge,
+    HandlerFailed,
+    NotEnabled,
+    World,
+    perform,
+)
+from playground.core.crash_bounds import total
+from playground.model_checker.driver import Driver, Finding, Start
+from playground.model_checker.errors import Raised, SearchError
+from playground.model_checker.exhaustive.coverage import Line, never_forged, never_run, never_taken
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds, Progress, Result, Violation
+from playground.model_checker.valency import Valence, valency
+from playground.protocol import Property
+from playground.protocol.observations import NodeStep
+from playground.search.cluster import reached, search_on
+from playground.search.counterexample import follow, lines, narration, scenario
+from playground.search.failing_run import FailingRun
+from playground.search.options import SearchOptions
+from playground.search.second_pass import in_two_passes
+from playground.search.traitors import choices, forgeable, offers
+from playground.session.session import Session
+from playground.session.verdicts import Blame, blame, promised
+from playground.text.errors import BadInput
+from playground.values import replace as replace_record
+
+VALENCE_BOUNDS = Bounds(states=200_000)
+"""The bounds of a valence search: about half a second for Paxos with two leaders."""
+
+BYZANTINE_BOUNDS = Bounds(states=10_000)
+"""Tighter bounds for runs with Byzantine nodes, whose states are large and rarely exhausted."""
+
+
+@dataclass(frozen=True)
+class SearchOutcome:
+    """The result of a search from a session. The session's position is unchanged.
+
+    actions    the run that violates a property
+    trace      that run in the notation
+    sentences  the narration of each line
+    outside    the assumptions that the run violates
+    blame      the cause of the violation
+    unforged   the message kinds that were never forged, if forging was allowed
+    forging    whether the search allowed Byzantine nodes or forgeries
+    """
+
+    session: Session
+    result: Result
+    actions: tuple[Action, ...] = ()
+    trace: tuple[str, ...] = ()
+    sentences: tuple[str, ...] = ()
+    outside: tuple[str, ...] = ()
+    blame: Blame = Blame(False)
+    unforged: tuple[str, ...] = ()
+    forging: bool = False
+
+    @property
+    def given_up(self) -> tuple[Violation, ...]:
+        """The violations of properties that are not guaranteed. The search continued past them."""
+        return self.result.not_promised
+
+    @property
+    def bug(self) -> bool:
+        """Whether the property was violated although its assumptions held."""
+        return self.blame.bug
+
+    def never_taken(self) -> tuple[str, ...]:
+        """Return the handlers that had no effect in any state."""
+        return never_taken(self.result.behaviour) if self.result.behaviour else ()
+
+    def never_run(self) -> tuple[Line, ...]:
+        """Return the lines of the protocol that no handler executed."""
+        hurried = self.result.stopped in ("seconds", "interrupt")
+        return never_run(self.result.behaviour, hurried) if self.result.behaviour else ()
+
+    def scenario(self) -> Scenario:
+        """Return the counterexample as a scenario. Raises BadInput if there is none."""
+        broken = self.result.violation
+        if broken is None:
+            raise BadInput("the search found no run to save")
+        session = self.session
+        here = session.state.step
+        steps = follow(session, self.actions)
+        name = session.protocol.name
+        title = f"How {broken.property.name} of {name} is violated"
+        found = f"Found by a search: {broken.why()}."
+        saved = scenario(session, steps, title, found)
+        session.history.go(here)
+        return saved
+
+    def report(self) -> dict[str, Any]:
+        """Return the output of `playground search --json`."""
+        result, broken = self.result, self.result.violation
+        return {
+            "verdict": result.outcome,
+            "states": result.states,
+            "transitions": result.transitions,
+            "depth": result.depth,
+            "complete": result.complete,
+            "stopped": result.stopped,
+            "seconds": round(result.seconds, 3),
+            "states_per_s": round(result.rate),
+            "violation": broken
+            and {
+                "property": broken.property.name,
+                "label": broken.property.label,
+                "why": broken.why(),
+                "bug": self.bug,
+                "minimal": broken.minimal,
+                "outside": list(self.outside),
+                "trace": list(self.trace),
+            },
+            "never_reached": list(result.never_reached),
+            "actions_never_taken": list(self.never_taken()),
+            "lines_never_run": [str(line) for line in self.never_run()],
+            "never_judged": list(result.unseen),
+            "untried": list(result.untried),
+            "assumed": list(result.assumed),
+            **({} if result.odds is None else {"odds_of_a_miss": result.odds}),
+            **({"cycle": result.cycle} if result.cycle else {}),
+            **({"never_forged": list(self.unforged)} if self.forging else {}),
+            **({"not_promised": [_given_up(v) for v in self.given_up]} if self.given_up else {}),
+        }
+
+
+def _given_up(broken: Violation) -> dict[str, Any]:
+    p = broken.property
+    return {"property": p.name, "label": p.label, "why": broken.why(), "steps": len(broken.trace)}
+
+
+def find_violation(
+    session: Session,
+    options: SearchOptions = SearchOptions(),
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> SearchOutcome:
+    """Search from the current state for a safety violation and, for named goals, for a dead end or
+    a livelock.
+
+    A violation of a property that the model does not guarantee is reported, but ends the search
+    only if the property is named.
+
+    Raises BadInput for an unknown property, a negative bound, a nondeterministic handler or an
+    exception in a property, and FailingRun for an exception in a handler.
+    """
+    _refuse_programs(session)
+    properties = _properties(session, options)
+    if options.properties and all(p.kind == "eventually" for p in properties):
+        _refuse_for_goals(options)
+    named, model = bool(options.properties), session.world.rules.model
+    with _driver(session, properties, options, progress) as driver:
+        found = in_two_passes(
+            session,
+            driver,
+            lambda d: d.verify(properties, named, lambda p: named or promised(model, p)),
+        )
+    forging, behaviour = bool(options.forgeries != 0 or options.corrupt), found.result.behaviour
+    unforged = never_forged(behaviour) if forging and behaviour else ()
+    return replace(_outcome(session, found), unforged=unforged, forging=forging)
+
+
+def path_to(
+    session: Session,
+    goal: Property,
+    options: SearchOptions = SearchOptions(),
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> SearchOutcome:
+    """Search for the shortest path to a state in which `goal` holds. If a complete search finds
+    none, the goal is unreachable within the bounds.
+    """
+    _refuse_programs(session)
+    never = Property(
+        name=f"never {goal.name}",
+        kind="always",
+        check=lambda system: not goal(system),
+        sees=goal.sees,
+        doc=f"{goal.name} is reached",
+    )
+    with _driver(session, (never,), options, progress) as driver:
+        found = in_two_passes(session, driver, lambda d: d.safety((never,)))
+    return _outcome(session, found)
+
+
+def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
+    """Return the decisions that are still reachable. The result is incomplete if a bound is hit.
+
+    The search allows one timeout, because a retry can change the outcome, as well as each of `asks`
+    and any message from a Byzantine node. Raises BadInput.
+    """
+    _refuse_programs(session)
+    extra: list[Action] = [ask for ask in asks if ask.pid not in session.world.corrupt]
+    known = not session.world.corrupt or offers(session)
+    if session.world.corrupt and known:
+        extra += map(Forge, forgeable(session))
+    try:
+        bounds = BYZANTINE_BOUNDS if session.world.corrupt else VALENCE_BOUNDS
+        world = (
+            replace_record(session.world, tampered=True)
+            if Forge in map(type, extra)
+            else session.world
+        )
+        found = valency(world, Faults(timers=1, extra=tuple(extra)), bounds)
+        return found._replace(complete=found.complete and known)
+    except (SearchError, HandlerFailed) as error:
+        raise BadInput(f"{session.protocol.name}: {error}") from error
+
+
+def _refuse_programs(session: Session) -> None:
+    if is_program(session.protocol.name):
+        raise BadInput("a program is too slow for an exhaustive search; use fuzz")
+
+
+def _properties(session: Session, options: SearchOptions) -> tuple[Property, ...]:
+    if not options.properties:
+        return session.properties
+    return tuple(session.protocol.property(name) for name in options.properties)
+
+
+@contextmanager
+def _driver(
+    session: Session,
+    properties: tuple[Property, ...],
+    options: SearchOptions,
+    progress: Callable[[Progress], None],
+) -> Iterator[Driver]:
+    for name in ("symmetry", "fast"):  # both apply only to a set of visited states
+        if options.walks and getattr(options, name):
+            raise BadInput(f"{name} can't be combined with random walks; leave it out")
+
+    @cache
+    def start(traitors: tuple[Corrupt, ...]) -> Start:
+        first = (*options.first, *traitors)
+        world, node_steps = _begun(session, properties, first)
+        return Start(world, _faults(session, options, traitors), first, node_steps)
+
+    with (
+        reached(options.cluster, options.symmetry, options.fast) as cluster,
+        as_bad_input(session, ()),
+    ):
+        yield Driver(
+            lambda: map(start, choices(session, options.corrupt)), options.bounds, progress,
+            exact=options.exact, copies=options.duplicates is None, symmetry=options.symmetry,
+            fast=options.fast, walks=options.walks, seed=options.seed,
+            distribute=partial(search_on, cluster, session.protocol) if cluster else None,
+            workers=len(cluster.workers) if cluster else 0,
+        )  # fmt: skip
+
+
+def _outcome(session: Session, found: Finding) -> SearchOutcome:
+    result, prefix = found
+    if result.violation is None:
+        return SearchOutcome(session, result)
+    return _followed(session, result, result.violation, (*prefix, *result.violation.trace))
+
+
+def shorter(options: SearchOptions, spent: float) -> SearchOptions:
+    """Return the options with `spent` seconds deducted from the time limit."""
+    seconds = options.bounds.seconds
+    if seconds is None:
+        return options
+    return replace(options, bounds=replace(options.bounds, seconds=max(0.0, seconds - spent)))
+
+
+@contextmanager
+def as_bad_input(session: Session, first: tuple[Action, ...]) -> Iterator[None]:
+    """Convert the errors of a search to BadInput or FailingRun."""
+    try:
+        yield
+    except Raised as raised:
+        raise FailingRun(session, raised, first) from raised
+    except (SearchError, HandlerFailed, NotEnabled) as error:
+        raise BadInput(f"{session.protocol.name}: {error}") from error
+
+
+def _begun(
+    session: Session, properties: Iterable[Property], first: Iterable[Action]
+) -> tuple[World, tuple[NodeStep, ...]]:
+    """Return the world in which a search starts, and the node steps that led to it.
+
+    It is the current world, with the observations that the properties need, after the actions
+    `first`.
+    """
+    world = _observing(session.world, properties)
+    node_steps: tuple[NodeStep, ...] = ()
+    for action in first:
+        done = perform(world, action)
+        world, node_steps = done.world, (*node_steps, *done.node_steps)
+    return world, node_steps
+
+
+def _observing(world: World, properties: Iterable[Property]) -> World:
+    """Return the world, set up to record the events that these properties examine.
+
+    Records that the world did not keep before start empty.
+    """
+    rules = world.rules
+    new = dict.fromkeys(o for p in properties for o in p.sees if o not in rules.observed)
+    if not new:
+        return world
+    rules = replace_record(rules, observed=(*rules.observed, *new))
+    return replace_record(world, rules=rules, ghosts=(*world.ghosts, *(o.none for o in new)))
+
+
+def _refuse_for_goals(options: SearchOptions) -> None:
+    if options.cluster:
+        raise BadInput("goals can't be searched on a cluster; leave out the cluster")
+    for name in ("walks", "symmetry", "fast"):  # these do not build the full state graph
+        if getattr(options, name):
+            raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
+
+
+def _followed(
+    session: Session, result: Result, broken: Violation, actions: tuple[Action, ...]
+) -> SearchOutcome:
+    """Replay a counterexample in the session to describe it, then return to the current step."""
+    here = session.state.step
+    steps = follow(session, actions)
+    outside = tuple(session.outside())
+    state, p = session.state, broken.property
+    blamed = [blame(state, p, b) for b in state.broken if b.property == p.name]
+    found = SearchOutcome(
+        session,
+        result,
+        actions,
+        tuple(lines(session, steps)),
+        tuple(narration(session, steps)),
+        outside,
+        blamed[0] if blamed else Blame(False, outside),
+    )
+    session.history.go(here)
+    return found
+
+
+def _faults(session: Session, options: SearchOptions, traitors: tuple[Corrupt, ...]) -> Faults:
+    corrupt = {traitor.pid for traitor in traitors}
+    # "At most n Byzantine nodes" includes the run with none, in which nothing is forged.
+    loyal = options.corrupt and not (corrupt or session.world.corrupt)
+    forgeries = 0 if loyal else options.forgeries
+    recoveries, time = options.recoveries, session.world.time
+    if recoveries is None:
+        recoveries = total(options.crashes) if session.world.rules.model.recovery else 0
+    until = None if time is None or options.horizon is None else time.now + options.horizon
+    return Faults(
+        drops=options.drops,
+        duplicates=options.duplicates or 0,
+        crashes=options.crashes,
+        recoveries=recoveries,
+        timers=options.timers if time is None else None,  # with clocks, the horizon bounds timers
+        extra=tuple(ask for ask in options.asks if ask.pid not in corrupt),
+        forgeries=forgeries,
+        forgeable=forgeable(session, traitors) if forgeries != 0 else (),
+        drifts=options.drifts,
+        until=until,
+        grain=options.grain,
+    )

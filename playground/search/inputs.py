@@ -1,0 +1,29 @@
+"""The inputs that a search may submit to nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from playground.core import Ask
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.text import commands as c
+from playground.text.grammar import parse
+
+
+def asks(session: Session, given: Iterable[str] = ()) -> tuple[Ask, ...]:
+    """Parse inputs such as "p1 Propose value=A". Without any, return the protocol's workload."""
+    found = []
+    for line in [f"ask {line}" for line in given] or workload(session):
+        command = parse(line)
+        assert isinstance(command, c.AskCommand)
+        found.append(session.resolver.ask(command))
+    return tuple(found)
+
+
+def asks_left(playback: Playback) -> tuple[Ask, ...]:
+    """Return the inputs in the remaining steps of a script."""
+    script = [parse(line) for step in playback.scenario.step[playback.done :] for line in step.do]
+    wanted = [command for command in script if isinstance(command, c.AskCommand)]
+    return tuple(playback.session.resolver.ask(command) for command in wanted)

@@ -1,0 +1,142 @@
+"""The search as a library function, for the tests of a user's protocol."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from functools import partial
+from importlib import import_module
+from time import monotonic
+from types import ModuleType
+from typing import Any
+
+from playground.catalog.catalog import ProtocolFile
+from playground.core import World, begin
+from playground.core.client_programs import client
+from playground.model_checker.driver import Driver, Finding, Start
+from playground.model_checker.errors import SearchError
+from playground.model_checker.faults import Faults
+from playground.model_checker.result import Bounds, Progress, Result
+from playground.protocol import Ask, Layers, Map, Property
+from playground.protocol.setups import Below
+from playground.search.second_pass import in_two_passes
+from playground.search.traitors import forgeable
+from playground.session.session import Session
+from playground.session.verdicts import promised
+from playground.text.errors import BadInput
+
+
+def search(
+    start: World | ModuleType,
+    properties: Iterable[Property] | None = None,
+    faults: Faults | None = None,
+    bounds: Bounds = Bounds(seconds=60),
+    *,
+    setup: Mapping[str, Any] = Map(),
+    asks: Iterable[Ask] | None = None,
+    exact: bool = False,
+    copies: bool = False,
+    symmetry: str = "",
+    fast: bool = False,
+    walks: int = 0,
+    seed: int = 0,
+    cluster: str = "",
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> Result:
+    """Explore all runs within the bounds, from a world or from a protocol's set-up:
+
+        from playground.search import Faults, search
+        from protocols.consensus import paxos
+
+        def test_paxos() -> None:
+            search(paxos, faults=Faults(crashes=1, timers=1), setup={"acceptors": 2}).check()
+
+    start       a protocol's module, or a world that observes what the properties see
+    properties  by default all of the module's.  Goals that are selected explicitly are searched
+                for dead ends and livelocks, as with `--property`
+    faults      by default one timeout and no other fault; crashes also happen in the middle of a
+                step, unless `crash_points` is set
+    setup       arguments of the module's setup(), and `bug`; for layers, the module that supplies
+                them, or its name
+    asks        inputs that may each occur once, at any time; by default the module's workload
+    exact       turn off reductions: explore even steps that can't affect a safety property
+    copies      links duplicate: any sent message may arrive any number of times
+    symmetry    a role whose nodes are interchangeable (not for walks)
+    fast        use the array engine if it supports the model; needs numpy (the extra `fast`)
+    walks       take this many random walks instead of searching exhaustively
+    cluster     the address of a Dask scheduler.  Its workers must be able to import the protocol,
+                and the properties must be defined at module level.  Needs the extra `cluster`
+
+    Raises SearchError for invalid arguments, and Raised, with the run, if a handler raises.
+    """
+    faults = Faults(timers=1) if faults is None else faults
+    named, liveness = properties is not None, False
+    checked = tuple(properties or ())
+    forging: Session | None = None
+    if isinstance(start, ModuleType):
+        protocol = _Imported(start.__name__, start)
+        checked = checked if named else protocol.properties
+        goals_only = all(p.kind == "eventually" for p in checked)
+        liveness = named and (goals_only or any(p not in checked for p in protocol.properties))
+        try:
+            nodes = protocol.setup(setup)
+            asks = protocol.workload(nodes) if asks is None else asks
+            world = begin(nodes, protocol.model(nodes), (o for p in checked for o in p.sees))
+            if faults.forgeries != 0 and not faults.forgeable:
+                forging = Session(protocol, setup)
+                faults = replace(faults, forgeable=forgeable(forging))
+        except BadInput as error:
+            raise SearchError(str(error)) from error
+    else:
+        world = start
+    extra = tuple(client(*ask) for ask in asks or ())
+    first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
+    local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, fast, walks, seed)
+    with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
+        model = world.rules.model
+
+        def ask(asked: Driver) -> Finding:
+            return asked.verify(checked, liveness, lambda p: named or promised(model, p))
+
+        return (
+            driver.past_failures(ask) if forging is None else in_two_passes(forging, driver, ask)
+        ).result
+
+
+@contextmanager
+def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Driver]:
+    """Connect the driver to the cluster at this address, if one is given."""
+    if not address:
+        yield driver
+        return
+    from playground.model_checker.cluster.connection import connect
+    from playground.model_checker.cluster.distribute import search as distribute
+
+    with connect(address, driver.symmetry, driver.fast) as cluster:
+        there = partial(distribute, cluster, homes=homes)
+        yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
+
+
+class _Imported(ProtocolFile):
+    """A protocol module passed to `search`, whose set-up arguments may be any Python values."""
+
+    def _argument(self, name: str, given: Any, kind: Any) -> Any:
+        if isinstance(given, str | list | dict) and kind not in (None, Any):
+            with suppress(BadInput):
+                read = super()._argument(name, given, kind)
+                return given if type(read) is type(given) else read
+        return given
+
+    def _below(self, layers: ModuleType | Layers | str) -> Below:
+        if isinstance(layers, ModuleType):
+            module, name = layers, layers.__name__
+        else:
+            name = layers.protocol if isinstance(layers, Layers) else layers
+            root = self.module.__name__.partition(".")[0]
+            try:  # a package of protocols need not be registered with the catalog
+                module = import_module(f"{root}.{name.replace('/', '.')}")
+            except ModuleNotFoundError:
+                return super()._below(layers)
+        below = _Imported(name, module)
+        return Below(name, below.parameters, below.setup)

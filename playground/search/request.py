@@ -1,0 +1,310 @@
+"""The search commands of the screen, which start from the current state:
+
+    search                      a run that violates any property
+    search agreement            a violation of this property; for a goal, a dead end or a livelock
+    reach chosen                the shortest path to a goal, if it is still reachable
+    way p1.phase == done        the shortest path to a condition
+    show duel                   a short path to one of the protocol's notable situations
+    fuzz                        a safety or liveness bug, in random runs with every allowed fault
+
+Each may end with bounds: crashes=1 timers=any time=60.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from time import monotonic
+from typing import Literal, get_args
+
+from playground.core import Action, Ask, step
+from playground.core.assumptions import counted
+from playground.core.client_programs import client
+from playground.model_checker.result import Bounds, Progress
+from playground.protocol import Input, Instant, Map, Pid, Property
+from playground.protocol.roles import stack
+from playground.protocol.showpieces import Showpiece
+from playground.search.find import (
+    SearchOutcome,
+    as_bad_input,
+    find_violation,
+    path_to,
+    shorter,
+)
+from playground.search.options import HORIZON, SearchOptions
+from playground.session.playback.conditions import read as read_condition
+from playground.session.session import Session
+from playground.text.errors import BadInput, unknown
+
+Verb = Literal["search", "reach", "way", "show", "fuzz"]
+VERBS: tuple[Verb, ...] = get_args(Verb)
+
+Limits = Map[str, int | None]
+"""Bounds by name. None means unlimited."""
+
+BOUNDS = {
+    "crashes": "including mid-step crashes",
+    "recoveries": "restarts of crashed nodes",
+    "timers": "timeouts per run",
+    "drops": "explicit message losses",
+    "copies": "duplicated messages",
+    "traitors": "Byzantine nodes",
+    "forgeries": "forged messages",
+    "drifts": "changes of a clock's rate",
+    "horizon": "maximum time per run",
+    "depth": "maximum steps per run",
+    "states": "maximum states to explore",
+    "time": "time limit in seconds",
+    "seed": "seed of the random runs",
+}
+BUDGETS = tuple(BOUNDS)[:9]
+"""The names of the bounds on a single run, such as crashes, rather than on the search effort."""
+
+COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts", "seed")
+"""The bounds that can't be "any"."""
+
+SOON = 100_000
+"""The maximum number of states to explore when looking for a showpiece's waypoint (`via`)."""
+
+SECONDS = 20
+MEMORY = 500_000_000
+
+_GIVEN = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
+
+
+@dataclass(frozen=True)
+class SearchRequest:
+    """A search command, with the bounds that differ from the defaults."""
+
+    verb: Verb
+    what: str = ""
+    given: Limits = Map()
+
+    def __str__(self) -> str:
+        given = [name for name in BOUNDS if name in self.given]
+        limits = [f"{name}={spelled(self.given[name])}" for name in given]
+        return " ".join(filter(None, [self.verb, self.what, *limits]))
+
+
+def read(session: Session, line: str) -> SearchRequest:
+    """Parse a search command. Raises BadInput if it is invalid for this session."""
+    verb, _, rest = line.strip().partition(" ")
+    if verb not in VERBS:
+        raise BadInput(unknown("search", verb, VERBS))
+    what, given = _limits(rest.strip())
+    request = SearchRequest(next(v for v in VERBS if v == verb), what, given)
+    _check(session, request)
+    return request
+
+
+def usual(session: Session, request: SearchRequest) -> Limits:
+    """Return the default bounds: one crash if the model allows another, and recovery of crashed
+    nodes. Bounds that do not apply are omitted.
+    """
+    if request.verb == "fuzz":
+        return Map({"time": SECONDS, "seed": 0})
+    world = session.world
+    model = world.rules.model
+    others = len(world.rules.pids) - len(counted(world))
+    left = max(0, model.crashes + others - len(world.down))
+    crashes = min(1, left)
+    found: dict[str, int | None] = {name: None for name in BOUNDS if name != "seed"}
+    found |= {"crashes": crashes, "drops": 0, "copies": 0, "time": SECONDS}
+    found |= {"recoveries": crashes + len(world.down) if model.recovery else 0}
+    found |= {"timers": 1 if request.verb == "search" else None}
+    found |= {"traitors": 0, "forgeries": 0, "drifts": 0, "horizon": int(HORIZON)}
+    if request.verb == "show":
+        piece = session.protocol.showpieces[request.what]
+        found |= {"crashes": left if piece.crashes is None else piece.crashes}
+        found |= {"recoveries": piece.recoveries, "drops": piece.drops, "timers": piece.timers}
+    del found["horizon" if world.time is None else "timers"]
+    if not model.drift:
+        del found["drifts"]
+    return Map(found)
+
+
+def pursue(
+    session: Session,
+    request: SearchRequest,
+    asks: Sequence[Ask] = (),
+    progress: Callable[[Progress], None] = lambda _: None,
+) -> SearchOutcome:
+    """Run a search request, submitting each of `asks` at most once. Raises BadInput."""
+    options = _options(session, request, asks)
+    match request.verb:
+        case "search":
+            return find_violation(session, options, progress)
+        case "show" if session.world.rules.model.timing == "rounds":
+            return _asked_first(session, request, options, progress)
+        case "show":
+            options = _via_waypoint(session, request, options, progress)
+    return path_to(session, goal(session, request), options, progress)
+
+
+def _asked_first(
+    session: Session,
+    request: SearchRequest,
+    options: SearchOptions,
+    progress: Callable[[Progress], None],
+) -> SearchOutcome:
+    """Search for a showpiece (a notable situation), submitting all inputs before the first round.
+
+    In a round-based protocol, a path that omits or delays inputs may be shorter but is less
+    instructive. If this search fails, search again with inputs allowed at any time.
+    """
+    wanted, began = goal(session, request), monotonic()
+    here = path_to(session, wanted, replace(options, bounds=replace(options.bounds, depth=0)))
+    if here.result.violation is not None:
+        return here
+    asked = replace(options, first=(*options.first, *_effective_inputs(session, options)), asks=())
+    found = path_to(session, wanted, _via_waypoint(session, request, asked, progress), progress)
+    if found.result.violation is not None or not found.result.complete:
+        return found
+    left = shorter(options, monotonic() - began)
+    return path_to(session, wanted, _via_waypoint(session, request, left, progress), progress)
+
+
+def _effective_inputs(session: Session, options: SearchOptions) -> list[Ask]:
+    """Return the inputs that have an effect now, except those for Byzantine or crashed nodes."""
+    world, effective = session.world, []
+    with as_bad_input(session, ()):
+        for action in options.first:
+            world = step(world, action)
+        for ask in options.asks:
+            if ask.pid not in world.corrupt | world.down:
+                before, world = world, step(world, ask)
+                if world != before:
+                    effective.append(ask)
+    return effective
+
+
+def _via_waypoint(
+    session: Session,
+    request: SearchRequest,
+    options: SearchOptions,
+    progress: Callable[[Progress], None],
+) -> SearchOptions:
+    """Return search options that first lead to the showpiece's intermediate condition (`via`).
+
+    Return the options unchanged if the showpiece already holds, or if that condition is not reached
+    within SOON states.
+    """
+    piece, bounds = session.protocol.showpieces[request.what], options.bounds
+    if piece.via is None:
+        return options
+    here = replace(options, bounds=replace(bounds, depth=0))
+    if path_to(session, goal(session, request), here).result.violation is not None:
+        return options
+    soon = replace(options, bounds=replace(bounds, states=min(SOON, bounds.states or SOON)))
+    before = Property(piece.via.__name__, "always", piece.via, sees=piece.sees)
+    found = path_to(session, before, soon, progress)
+    if found.result.violation is None:
+        return options
+    left = [ask for ask in options.asks if ask not in found.actions]
+    return replace(options, first=found.actions, asks=left)
+
+
+def goal(session: Session, request: SearchRequest) -> Property:
+    """Return the target of a request as a property. Raises BadInput."""
+    if request.verb == "reach":
+        return session.protocol.property(request.what)
+    if request.verb == "way":
+        return read_condition(session, request.what).goal()
+    piece = session.protocol.showpieces[request.what]
+    return Property(piece.name, "always", piece.check, sees=piece.sees, doc=piece.about)
+
+
+def goals(session: Session) -> list[str]:
+    return [p.name for p in session.properties if p.kind == "eventually"]
+
+
+def _options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
+    limits = usual(session, request) | request.given
+    first: list[Action] = []
+    if request.verb == "show":
+        piece = session.protocol.showpieces[request.what]
+        first += _first(session, piece)
+        usual_asks = piece.asks or session.protocol.workload(session.nodes)
+        asks = [*asks, *(client(*each) for each in usual_asks if _accepts(session, *each[:2]))]
+    horizon = limits.get("horizon")
+    return SearchOptions(
+        properties=tuple(request.what.split()) if request.verb == "search" else (),
+        first=first,
+        asks=tuple(dict.fromkeys(asks)),
+        drops=limits["drops"] or 0,
+        duplicates=limits["copies"],
+        crashes=limits["crashes"] or 0,
+        recoveries=limits["recoveries"],
+        timers=limits.get("timers"),
+        corrupt=limits.get("traitors") or 0,
+        forgeries=limits.get("forgeries") or 0,
+        drifts=limits.get("drifts") or 0,
+        horizon=None if horizon is None else Instant(horizon),
+        bounds=Bounds(limits["states"], limits["depth"], limits["time"], MEMORY),
+    )
+
+
+def _first(session: Session, piece: Showpiece) -> Iterator[Action]:
+    """Yield a showpiece's initial actions, except impossible and ineffective ones."""
+    here = session.world
+    for each in piece.first:
+        with suppress(BadInput):
+            yield from (a for a in session.actions(each) if step(here, a) != here)
+
+
+def _accepts(session: Session, pid: Pid, asked: Input) -> bool:
+    node = session.world.nodes.get(pid)
+    return node is not None and any(type(asked) in part.handlers for _, part in stack(node))
+
+
+def _limits(rest: str) -> tuple[str, Limits]:
+    """Split a request into its subject and its trailing bounds."""
+    given: dict[str, int | None] = {}
+    while match := _GIVEN.search(rest):
+        name, number = match.groups()
+        if name not in BOUNDS:
+            break
+        given[name] = limit(name, number)
+        rest = rest[: match.start()]
+    return rest.strip(), Map(given)
+
+
+def limit(name: str, given: str) -> int | None:
+    """Parse the value of a bound. Raises BadInput."""
+    given = given.strip()
+    if given == "any" and name not in COUNTED:
+        return None
+    if not re.fullmatch(r"\d{1,9}", given):
+        wanted = "a number" if name in COUNTED else "a number or any"
+        raise BadInput(f"{name} should be {wanted}, not {given!r}")
+    return int(given)
+
+
+def spelled(number: int | None) -> str:
+    """Format the value of a bound."""
+    return "any" if number is None else str(number)
+
+
+def _check(session: Session, request: SearchRequest) -> None:
+    _check_what(session, request)
+    known = usual(session, request)
+    for name in request.given:
+        if name not in known:
+            raise BadInput(unknown("bound", name, [n for n in BOUNDS if n in known]))
+
+
+def _check_what(session: Session, request: SearchRequest) -> None:
+    match request.verb:
+        case "search" | "fuzz":
+            for name in request.what.split():
+                session.protocol.property(name)
+        case "reach":
+            if request.what not in goals(session):
+                raise BadInput(unknown("goal", request.what, goals(session)))
+        case "show":
+            if request.what not in session.protocol.showpieces:
+                raise BadInput(unknown("showpiece", request.what, session.protocol.showpieces))
+        case "way":
+            goal(session, request)

@@ -1,0 +1,100 @@
+"""Saves a counterexample as a scenario or as a pytest test."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from pathlib import Path
+
+from playground.search.failing_run import FailingRun
+from playground.search.find import SearchOutcome
+from playground.session.playback.save import script, seen_from, write
+from playground.session.session import Session
+from playground.text.errors import BadInput
+from playground.text.writing import write_text
+
+_TEST = '''"""Found by `playground {command}`: {why}."""
+
+from playground.testing import load, replay
+
+RUN = {run}
+
+
+def test_{name}_survives_this_run() -> None:
+    run = replay(load({protocol!r}, __file__), RUN, {setup!r})
+    assert run.refused or {claim}  # refused: the run is no longer possible
+'''
+
+NO_BUG = "{name!r} not in run.bugs"
+"""The assertion for a bug. A fixed protocol may send more messages, which arrive too late in this
+run, so a violation outside the model is allowed.
+"""
+
+HOLDS = 'run.verdicts[{name!r}] != "violated"'
+
+_HOPEFUL = 'run.verdicts[{name!r}] not in ("blocked", "livelock")'
+"""The assertion for a run after which a goal is unreachable."""
+
+
+def as_test(found: SearchOutcome, path: Path) -> str:
+    """Return the source of a test that fails while this run violates the property. Raises BadInput
+    if there is no run, or if its scenario overrides the model.
+    """
+    broken = found.result.violation
+    if broken is None:
+        raise BadInput("the search found no run to save")
+    name = broken.property.name
+    claim = NO_BUG if found.bug else HOLDS
+    if broken.property.kind == "eventually":
+        claim = _HOPEFUL
+    return regression_test(found.session, found.trace, name, broken.why(), claim, path, "search")
+
+
+def regression_test(
+    session: Session,
+    trace: Sequence[str],
+    name: str,
+    why: str,
+    claim: str,
+    path: Path,
+    command: str,
+) -> str:
+    """Return a test that replays a trace from this session and asserts a claim about a property."""
+    if session.world.rules.model != session.protocol.model(session.nodes):
+        raise BadInput("the scenario changes the model of the protocol; save it as a .toml file")
+    lines = [*script(session), *trace]
+    run = "[\n" + "".join(f"    {line!r},\n" for line in lines) + "]"
+    return _TEST.format(
+        command=command,
+        why=re.sub(r'["\\]', "'", why),
+        run=run,
+        name=name,
+        claim=claim.format(name=name),
+        protocol=seen_from(path, session.protocol.place),
+        setup=session.setup,
+    )
+
+
+def is_saved_run(source: str) -> bool:
+    """Check whether a file is a saved counterexample that the user has not extended."""
+    if source.startswith(_TEST.partition("{")[0]):
+        return len(re.findall(r"^(?:def|class) ", source, re.MULTILINE)) == 1
+    head = r'title = "How .*"\nprotocol = .*\nlesson = "+\n?(Found by (a search|fuzzing):|Then) '
+    return bool(re.match(head, source)) and "[challenge]" not in source
+
+
+def save_counterexample(found: SearchOutcome, path: Path) -> None:
+    """Save the counterexample: as a test if `path` is a .py file, or else as a scenario. Raises
+    BadInput.
+    """
+    if path.suffix.lower() == ".py":
+        write_text(as_test(found, path), path)
+    else:
+        write(found.scenario(), path)
+
+
+def save_failing_run(failing: FailingRun, path: Path) -> None:
+    """Save the run up to a handler's exception as a scenario. Raises BadInput."""
+    if path.suffix.lower() == ".py":
+        raise BadInput("a run that ends in an exception can't be saved as a test; use a .toml file")
+    write(failing.lesson, path)

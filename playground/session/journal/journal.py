@@ -1,0 +1,306 @@
+"""The journal: every command goes to disk at once, so a killed terminal loses nothing.
+
+A journal is a text file with a JSON header that describes the session, followed by one command per
+line. A line that a crash truncated is ignored.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from datetime import datetime
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import msgspec
+
+from playground.catalog import catalog, scenario
+from playground.catalog.scenario import Assumptions, assumptions_of
+from playground.session.journal.last_session import DAMAGED, JOIN, SCRIPT, alive, folder, read
+from playground.session.journal.locks import try_lock
+from playground.session.long_run import Cancelled, LongTask, Parts, execute_all
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.text.errors import BadInput, Place
+from playground.text.grammar import parse
+
+KEPT = 20
+"""The number of journals to keep. Starting a new one deletes older ones that are not in use."""
+
+
+class Journal:
+    """Records a session's commands. After a disk error the session continues without a journal, and
+    `problem` gives the reason.
+    """
+
+    def __init__(self, path: Path, problem: str | None = None) -> None:
+        self.path = path
+        self.problem = problem
+        self._file: int | None = None
+        self._least = 1  # a journal with at most this many lines is deleted on close
+
+    @classmethod
+    def begin(
+        cls,
+        session: Session,
+        playback: Playback | None,
+        where: Path | None = None,
+        past: Iterable[str] = (),
+    ) -> Journal:
+        """Start a journal with the lines in `past`, in `where` or else the user's data folder."""
+        where = where or folder()
+        journal = cls(where / _new_name())
+        try:
+            where.mkdir(parents=True, exist_ok=True)
+            for old in sorted(where.glob("*.journal"))[: -KEPT + 1]:
+                with suppress(OSError):  # already deleted or, on Windows, open elsewhere
+                    if not alive(old):
+                        old.unlink()
+        except OSError as error:
+            journal._give_up(error)
+            return journal
+        journal._open()
+        journal._write(json.dumps(_header(session, playback)))
+        for line in past:
+            journal._write(line)
+        session.listeners.append(journal._write)
+        return journal
+
+    @classmethod
+    def go_on(cls, resumed: Resumed) -> Journal:
+        """Continue the journal of a resumed session. Start a new one if the old one was only partly
+        replayed or another session is using it.
+        """
+        journal = cls(resumed.path)
+        if not resumed.problem and journal._open():
+            journal._cut_torn_line()
+            resumed.session.listeners.append(journal._write)
+            return journal
+        new = cls.begin(resumed.session, resumed.playback, resumed.path.parent, resumed.lines)
+        new._least += len(resumed.lines)  # the old journal already has these lines
+        return new
+
+    def script(self, done: int, first: int) -> None:
+        """Record that `done` script steps have run; the last began after session step `first`."""
+        self._write(f"{SCRIPT}{done} {first}")
+
+    def join(self, first: int) -> None:
+        """Record that all steps after `first` belong to one user command."""
+        self._write(f"{JOIN}{first}")
+
+    @property
+    def writing(self) -> bool:
+        return self._file is not None
+
+    def renew(self) -> None:
+        """Make this the newest journal, which `--resume` continues."""
+        if self.writing and any(other > self.path for other in self.path.parent.glob("*.journal")):
+            with suppress(OSError):
+                self.path = self.path.rename(self.path.with_name(_new_name()))
+
+    def discard(self) -> None:
+        """Close and delete a journal that another one replaces."""
+        if self.writing:
+            self.close()
+            with suppress(OSError):
+                self.path.unlink()
+
+    def close(self) -> None:
+        """Close the journal, and delete it if it has no commands of its own."""
+        if self._file is not None:
+            os.close(self._file)
+            self._file = None
+            with suppress(OSError):  # another process may have deleted it
+                if self.path.read_bytes().count(b"\n") <= self._least:
+                    self.path.unlink()
+
+    def _open(self) -> bool:
+        """Open and lock the file, and return whether that succeeded."""
+        try:
+            flags = os.O_WRONLY | os.O_CREAT | os.O_APPEND | getattr(os, "O_BINARY", 0)
+            self._file = os.open(self.path, flags, 0o600)
+            if not try_lock(self._file):
+                raise OSError(0, "another session is using it")
+        except OSError as error:
+            if self._file is not None:
+                os.close(self._file)
+                self._file = None
+            self._give_up(error)
+            return False
+        return True
+
+    def _cut_torn_line(self) -> None:
+        """Remove a truncated last line, which would corrupt the next one."""
+        assert self._file is not None
+        try:
+            if self.path.is_file():
+                os.ftruncate(self._file, self.path.read_bytes().rfind(b"\n") + 1)
+        except OSError as error:
+            os.close(self._file)
+            self._file = None
+            self._give_up(error)
+
+    def _write(self, line: str) -> None:
+        if self._file is None:
+            return
+        data = line.encode(errors="backslashreplace") + b"\n"
+        try:
+            if os.write(self._file, data) < len(data):
+                raise OSError(0, "no space is left")
+        except OSError as error:
+            os.close(self._file)
+            self._file = None
+            self._give_up(error)
+
+    def _give_up(self, error: OSError) -> None:
+        self.problem = (
+            f"the journal {self.path} can't be written ({error.strerror}); play continues"
+        )
+
+
+def _new_name() -> str:
+    return f"{datetime.now():%Y%m%d-%H%M%S-%f}.journal"
+
+
+class Resumed(NamedTuple):
+    """A session restored from its journal. `problem` says why the replay stopped early, for example
+    because the protocol has changed.
+    """
+
+    path: Path
+    session: Session
+    playback: Playback | None
+    lines: list[str]  # the lines that were replayed
+    problem: str | None
+
+
+def resuming(path: Path) -> LongTask[Resumed]:
+    """Return a task that replays a journal. If stopped, its result is the session so far. Raises
+    BadInput if the journal can't be read.
+    """
+    try:
+        about, lines = read(path)
+    except (OSError, ValueError) as error:
+        raise BadInput(f"this journal can't be read: {error}", Place(str(path))) from None
+    session, playback = _opened(about)
+    parts = _again(path, session, playback, lines)
+    return LongTask(str(about.get("title")), sum(map(_weight, lines)), parts)
+
+
+def _again(
+    path: Path, session: Session, playback: Playback | None, lines: Sequence[str]
+) -> Parts[Resumed]:
+    replayed: list[str] = []
+    problem, done, at = None, 0, 0
+    session.listeners.append(replayed.append)
+    try:
+        yield 0
+        for at, line in enumerate(lines):  # noqa: B007 - `at` is used after the loop
+            if not line.isascii() and DAMAGED.search(line):
+                raise BadInput(f"{line!a} is damaged")
+            if line.startswith(SCRIPT):
+                _mark(playback, line)
+                replayed.append(line)
+            elif joined := re.fullmatch(f"{JOIN}([0-9]{{1,9}})", line):
+                session.history.branch.join(int(joined[1]), session.state.step)
+                replayed.append(line)
+            else:
+                yield from execute_all(session, [parse(line)], _refuse, done)
+            done += _weight(line)
+    except BadInput as error:
+        problem = f"{len(lines) - at} of {len(lines)} lines can't be replayed: {error}"
+    except Cancelled:
+        problem = (
+            f"stopped at step {session.state.step:,}; the rest stays in {path}, and if "
+            "you quit without taking a step, you can resume all of it later"
+        )
+    session.listeners.remove(replayed.append)
+    return Resumed(path, session, playback, replayed, problem)
+
+
+def _refuse(_: int, error: BadInput) -> None:
+    raise error
+
+
+def _mark(playback: Playback | None, line: str) -> None:
+    """Restore the position in the script from a journal line."""
+    place = re.fullmatch(r"([0-9]{1,9}) ([0-9]{1,9})", line.removeprefix(SCRIPT))
+    if place is None:
+        raise BadInput(f"{line!r} is not a valid journal line")
+    if playback:
+        playback.mark(int(place[1]), int(place[2]))
+
+
+def _weight(line: str) -> int:
+    """Estimate the steps of a line without parsing it."""
+    if line.startswith((SCRIPT, JOIN)):
+        return 0
+    run = re.search(r"(?:fifo|live|random|bivalent) (\d{1,18})$", line)
+    return int(run.group(1)) if run else 1
+
+
+def resume(path: Path) -> Resumed:
+    """Restore a session up to the last complete line of its journal. Raises BadInput."""
+    resumed = resuming(path).finish()
+    assert resumed is not None, "it was not stopped"
+    return resumed
+
+
+class Tail:
+    """A copy of a session that another process is still writing to its journal."""
+
+    def __init__(self, path: Path) -> None:
+        """Start before the first command.  Raises BadInput."""
+        self._path, self._offset = path, 0
+        header = self._read(None)[0]
+        self._offset = len(header.encode()) + 1
+        try:
+            self.session, self.playback = _opened(json.loads(header))
+        except ValueError:
+            raise BadInput("its journal is damaged") from None
+
+    def replay(self, size: int) -> None:
+        """Catch up with the first `size` bytes of the journal.  Raises BadInput."""
+        if size > self._offset:
+            lines = [line for line in self._read(size - self._offset) if line]
+            self._offset = size
+            task = LongTask("", 0, _again(self._path, self.session, self.playback, lines))
+            if (resumed := task.finish()) and resumed.problem:
+                raise BadInput(resumed.problem)
+
+    def _read(self, size: int | None) -> list[str]:
+        try:
+            with self._path.open("rb") as file:
+                file.seek(self._offset)
+                return file.read(size).decode(errors="replace").split("\n")
+        except OSError as error:
+            raise BadInput(f"its journal can't be read: {error.strerror}") from None
+
+
+def _header(session: Session, playback: Playback | None) -> dict[str, Any]:
+    return {
+        "title": playback.scenario.title if playback else session.protocol.title,
+        "scenario": str(playback.file.path.resolve()) if playback else None,
+        "source": playback.file.source if playback else None,
+        "protocol": session.protocol.place,
+        "setup": session.setup,
+        "model": msgspec.to_builtins(assumptions_of(session.world.rules.model)),
+    }
+
+
+def _opened(about: dict[str, Any]) -> tuple[Session, Playback | None]:
+    """Create the session for a header. Use its copy of the scenario, as the file may differ."""
+    try:
+        if about["scenario"]:
+            playback = Playback(scenario.parse(about["source"], Path(about["scenario"])))
+            return playback.session, playback
+        protocol, setup = catalog.load(about["protocol"]), about["setup"]
+        model = msgspec.convert(about["model"], Assumptions).over(
+            protocol.model(protocol.setup(setup))
+        )
+        return Session(protocol, setup, model), None
+    except (KeyError, TypeError, AttributeError, msgspec.ValidationError) as error:
+        raise BadInput(f"this is not a journal: {error}") from None

@@ -1,0 +1,262 @@
+"""Reloads an edited protocol and scenario, and replays a session's commands on them.
+
+An edit may renumber messages and steps.  So a message id is replayed as the message of the same
+kind on the same link, and undo, redo and goto lead to the end of the same command as before.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from typing import NamedTuple
+
+import msgspec
+
+from playground.catalog import catalog, scenario
+from playground.catalog.modules import reloading
+from playground.catalog.scenario import Assumptions, assumptions_of
+from playground.core import Envelope
+from playground.session.branch import Branch
+from playground.session.journal.last_session import JOIN, SCRIPT
+from playground.session.long_run import PART, LongTask, Parts, execute_all, steps_of
+from playground.session.playback.expectations import Expectation
+from playground.session.playback.playback import Playback
+from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.session.state import InFlightMessage
+from playground.session.transcript import Entry, Position
+from playground.text import commands as c
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
+from playground.values import replace, text
+
+
+class Move(NamedTuple):
+    """A unit of replay: one user command, or the commands of one script step or of the workload.
+
+    The latter are `scripted`: they are read again from the edited files.
+    """
+
+    start: Position
+    entries: Sequence[Entry]
+    scripted: bool = False
+
+    @property
+    def end(self) -> Position:
+        return self.entries[-1].end if self.entries else self.start
+
+
+class Outcome(NamedTuple):
+    """The new position of a step of the old run, or where and why the replay stopped."""
+
+    position: Position
+    problem: str = ""
+
+
+def moves_of(session: Session, playback: Playback | None) -> list[Move]:
+    """Group the commands of a session into moves."""
+    entries, line = session.transcript, session.history.branch
+    positions = [Position(line.owner(0), 0), *(entry.end for entry in entries)]
+    moves: list[Move] = []
+    done = 0
+    for end, lines in _scripted(session, playback):
+        commands, count = [parse(each) for each in lines], len(lines)
+        starts = [
+            i
+            for i in range(done, len(positions) - count)
+            if positions[i + count].step == end
+            and [entry.command for entry in entries[i : i + count]] == commands
+        ]
+        if not starts:
+            break
+        first = next((i for i in starts if positions[i + count][0] is line.owner(end)), starts[0])
+        moves += [Move(positions[i], [entries[i]]) for i in range(done, first)]
+        done = first + count
+        moves.append(Move(positions[first], entries[first:done], scripted=True))
+    return moves + [Move(positions[i], [entries[i]]) for i in range(done, len(entries))]
+
+
+def _scripted(session: Session, playback: Playback | None) -> list[tuple[int, list[str]]]:
+    """Return the last step and the commands of each scripted move, including undone ones."""
+    if playback is None:
+        lines = workload(session)
+        return [(len(lines), lines)]
+    history, here = session.history, session.history.step
+    history.go(history.branch.tip)
+    steps = [(taken.stop - 1, step.do) for taken, step in playback.executed]
+    history.go(here)
+    return steps
+
+
+def reload(session: Session, playback: Playback | None, moves: Sequence[Move]) -> LongTask[Replay]:
+    """Replay moves on the files as they are now.  If the task is stopped, or raises BadInput
+    because they can't be loaded, the old session remains usable."""
+    total = sum(steps_of(entry.command) for move in moves for entry in move.entries)
+    return LongTask("reload", total, _reload(session, playback, moves))
+
+
+def _reload(old: Session, script: Playback | None, moves: Sequence[Move]) -> Parts[Replay]:
+    overrides = _overrides(old)
+    with reloading(old.protocol.module):
+        if script is not None:
+            playback = Playback(scenario.load(script.file.path))
+            replay = Replay(playback.session, playback)
+        else:
+            protocol = catalog.load(old.protocol.name)
+            model = overrides.over(protocol.model(protocol.setup(old.setup)))
+            replay = Replay(Session(protocol, old.setup, model), None)
+        replay.session.protocol.whole()  # report errors in the files of bugs and traitors now
+        yield from replay.run(moves)
+    return replay
+
+
+def _overrides(session: Session) -> Assumptions:
+    """Return the assumptions that a session overrides, as a comparison's lane may."""
+    models = session.world.rules.model, session.protocol.model(session.nodes)
+    used, default = (msgspec.structs.asdict(assumptions_of(model)) for model in models)
+    return Assumptions(**{name: value for name, value in used.items() if value != default[name]})
+
+
+class Replay:
+    """A new session that repeats the moves of an old one.
+
+    lines     its journal
+    problems  why moves failed, on any branch; those that build on a failed one are skipped
+    stopped   why the old session's present moment was not reached, or ""
+    unmet     the script's expectations that failed
+    """
+
+    def __init__(self, session: Session, playback: Playback | None) -> None:
+        self.session = session
+        self.playback = playback
+        self.lines: list[str] = []
+        self.problems: list[str] = []
+        self.stopped = ""
+        self.unmet: list[Expectation] = []
+        # By old branch, the moves that extended it, each with its new first step and outcome.
+        self._made: dict[Branch, list[tuple[Move, int, Outcome]]] = defaultdict(list)
+
+    def run(self, moves: Iterable[Move]) -> Parts[None]:
+        self.session.listeners.append(self.lines.append)
+        command_ends = cache(lambda branch: {0, *branch.ends_until(branch.tip)})
+        done = began = 0
+        for move in moves:
+            first, known = self.session.state.step, self._outcome(move.end)
+            if known and not move.scripted and _only_travels(move):
+                self._go(known)
+                began = self.session.state.step
+            elif not self.stopped:
+                try:
+                    yield from self._execute(move, done)
+                except BadInput as error:
+                    self.stopped = error.brief
+                    self.problems.append(self.stopped)
+                if move.scripted or move.start.step in command_ends(move.end.branch):
+                    began = first
+                elif began < first:  # the steps of an automatic run count as one command
+                    self.session.history.branch.join(began, self.session.state.step)
+                    self.lines.append(f"{JOIN}{began}")
+            if not known or move.scripted:
+                self._record(move, first)
+            done += sum(steps_of(entry.command) for entry in move.entries)
+            yield done
+        self.session.listeners.remove(self.lines.append)
+
+    def _record(self, move: Move, first: int) -> None:
+        outcome = Outcome(Position.of(self.session.history), self.stopped)
+        for branch in {entry.end.branch for entry in move.entries}:
+            last = max((e for e in move.entries if e.end.branch is branch), key=lambda e: e.end[1])
+            made = self._made[branch]
+            if not made or made[-1][0].end.step < last.end.step:
+                made.append((Move(move.start, [last]), first, outcome))
+
+    def _outcome(self, old: Position) -> Outcome | None:
+        """Map a position in the old run to the new run. Return None if it is not replayed yet."""
+        if not old.step:
+            return Outcome(Position(self.session.history.branches[0], 0))
+        made = self._made[old.branch]
+        index = bisect_left(made, old.step, key=lambda each: each[0].end.step)
+        if index == len(made):
+            return None
+        move, first, outcome = made[index]
+        branch, last = outcome.position
+        step = max(first + old.step - move.start.step, 0)
+        return outcome if old == move.end or step > last else Outcome(Position(branch, step))
+
+    def _go(self, outcome: Outcome) -> None:
+        (branch, step), self.stopped = outcome
+        # Staying on the present branch keeps its later steps available to redo.
+        here = self.session.history.branch.owner(step) is branch.owner(step)
+        self.session.do(c.GoToCommand(str(step) if here else f"b{branch.number}.{step}"))
+
+    def _execute(self, move: Move, done: int) -> Parts[None]:
+        if move.scripted and self.playback is not None:
+            yield from self._script_step(self.playback, done)
+            return
+        if move.scripted:
+            commands = [parse(each) for each in workload(self.session)]
+        else:
+            commands = [self._renumbered(entry) for entry in move.entries]
+
+        def refuse(index: int, error: BadInput) -> None:
+            raise BadInput(f"{commands[index]}: {error.brief}")
+
+        yield from execute_all(self.session, commands, refuse, done)
+
+    def _script_step(self, playback: Playback, done: int) -> Parts[None]:
+        if playback.done == playback.total:  # the edit removed steps
+            return
+        task = playback.begin()
+        while not task.over:
+            task.go_on(PART)
+            yield done + task.done
+        self.unmet += [each for each in playback.finish(task).expectations if not each.ok]
+        self.lines.append(f"{SCRIPT}{playback.done} {playback.first}")
+
+    def _renumbered(self, entry: Entry) -> c.Command:
+        command, _, message = entry
+        if message is not None and isinstance(command, c.MessageCommand | c.EditCommand):
+            flights = self.session.state.flights.values()
+            candidates = (f for f in flights if f.envelope.dst == message.dst)
+            name = _counterpart(command, command.which.id, message, candidates)
+            return replace(command, which=c.Selector(id=name))
+        if message is not None and isinstance(command, c.ReplayCommand):
+            candidates = (f for f in self._sent() if command.to or f.envelope.dst == message.dst)
+            return replace(command, id=_counterpart(command, command.id, message, candidates))
+        return command
+
+    def _sent(self) -> Iterator[InFlightMessage]:
+        history = self.session.history
+        before = history.at(0)
+        yield from before.flights.values()
+        for _, result in history.skim(1, history.step):
+            flights = result.state.flights
+            yield from (flights[k] for k in range(before.keys, result.state.keys) if k in flights)
+            before = result.state
+
+
+def _only_travels(move: Move) -> bool:
+    """Check whether a move that added no step is an undo, redo or goto.
+
+    The alternative is a command that stays in place, such as a bookmark.
+    """
+    return move.start != move.end or isinstance(move.entries[0].command, c.GoToCommand)
+
+
+def _counterpart(
+    command: c.Command, name: str, old: Envelope, candidates: Iterable[InFlightMessage]
+) -> str:
+    """Return the id of the candidate most similar to the old message. Raises BadInput."""
+    kind, content = type(old.message).__name__, text(old.message)
+    alike = [
+        f
+        for f in candidates
+        if (f.envelope.src, type(f.envelope.message).__name__) == (old.src, kind)
+    ]
+    if not alike:
+        raise BadInput(f"{command}: there is no {kind} from {old.src} to {old.dst} any more")
+    return min(
+        alike, key=lambda f: (text(f.envelope.message) != content, f.name != name, f.key)
+    ).name

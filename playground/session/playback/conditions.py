@@ -1,0 +1,196 @@
+"""Conditions: `p1.phase == done`, `agreement violated`, `a1 down and Promise in flight` ...
+
+`until` runs until one holds, and `way` searches for a path to one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from playground.protocol import Decision, Message, Pid, Property, System, Verdict, outputs, sent
+from playground.protocol.observations import NodeStep, Observation
+from playground.protocol.roles import variables
+from playground.session.playback.fields import (
+    check_node_names,
+    check_output_name,
+    compared,
+    node_and_field,
+)
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.verdicts import quick_words
+from playground.text.errors import BadInput, unknown
+from playground.text.notation import NAME, QUOTED, name_text, parted, plain_name
+from playground.text.styled_text import short
+
+BLIND = "it sees when a message is sent, not how long it stays in flight"
+
+
+class Condition(NamedTuple):
+    """A parsed condition.
+
+    `holds` evaluates it on a session's state. `true` evaluates it in a search from the current
+    state, with the observations `sees`. If a search can't evaluate it, `true` is None and `why_not`
+    gives the reason.
+    """
+
+    words: str
+    holds: Callable[[State], bool]
+    true: Callable[[System], Verdict] | None
+    sees: tuple[Observation[Any], ...] = ()
+    why_not: str = ""
+
+    def goal(self) -> Property:
+        """Return the condition as a property. Raises BadInput if a search can't evaluate it."""
+        if self.true is None:
+            raise BadInput(f"a search can't look for {self.words}: {self.why_not}")
+        return Property(self.words, "always", self.true, sees=self.sees, doc=self.words)
+
+
+@dataclass(frozen=True)
+class FromHere(Observation[Any]):
+    """Observes the same events as another observation, but only from the current state on."""
+
+    of: Observation[Any]
+
+    def see(self, node_step: NodeStep) -> Iterable[tuple[Pid, Any]]:
+        return self.of.see(node_step)
+
+
+def read(session: Session, wanted: str) -> Condition:
+    """Parse a condition, or several joined by "and". Raises BadInput."""
+    wanted = wanted.strip()
+    parts = [_read(session, part) for part in parted(wanted, "and")]
+    return parts[0] if len(parts) == 1 else _all(wanted, parts)
+
+
+def _read(session: Session, wanted: str) -> Condition:
+    if match := re.fullmatch(rf'((?:{QUOTED}|[^\s=!"])+)\s*(==?|!=)\s*(\S.*)', wanted):
+        return _field(session, wanted, *match.groups())
+    if match := re.fullmatch(r"(no\s+)?(\S+)\s+in\s+flight", wanted):
+        return _in_flight(session, wanted, match.group(2), none=bool(match.group(1)))
+    if match := re.fullmatch(rf"({NAME})\s+(up|down|decided)", wanted):
+        return _node(session, wanted, plain_name(match.group(1)), match.group(2))
+    if match := re.fullmatch(r"(\S+)\s+(violated|reached)", wanted):
+        return _property(session, wanted, *match.groups())
+    raise BadInput(f"{wanted!r} is not a valid condition; try {examples(session)}")
+
+
+def examples(session: Session) -> str:
+    """Return example conditions for this session: "p1.phase == idle, Prepare in flight, ..."."""
+    nodes, events = session.world.nodes, session.protocol.events
+    fields = (f"{name_text(p)}.{n} == {short(v)}" for p in nodes for n, v, _ in variables(nodes[p]))
+    kinds = (f"{name} in flight" for name, event in events.items() if issubclass(event, Message))
+    safe = (f"{p.name} violated" for p in session.properties if p.kind != "eventually")
+    decided = (f"{name_text(pid)} decided" for pid in session.state.decisions)
+    down = (f"{name_text(pid)} down" for pid in nodes)
+    found = [next(each, "") for each in (fields, kinds, down, decided, safe)]
+    return ", ".join(each for each in found if each)
+
+
+def _all(wanted: str, parts: list[Condition]) -> Condition:
+    checks = [part.true for part in parts if part.true is not None]
+
+    def true(system: System) -> Verdict:
+        return all(check(system) for check in checks)
+
+    sees = tuple(dict.fromkeys(o for part in parts for o in part.sees))
+    unseen = [part.why_not for part in parts if part.true is None]
+    if any(isinstance(o, FromHere) for o in sees):
+        unseen.append(BLIND)
+    return Condition(
+        wanted,
+        lambda state: all(part.holds(state) for part in parts),
+        None if unseen else true,
+        sees,
+        next(iter(unseen), ""),
+    )
+
+
+def _field(session: Session, words: str, what: str, sign: str, value: str) -> Condition:
+    pid, field = node_and_field(session, what) or (what.partition(".")[0], "")
+    kind = type(session.world.nodes[session.resolver.node(pid)])
+    comparison = compared(session, pid, field, value)
+    check_node_names(session, comparison)
+    check_output_name(session, comparison)
+    equal = sign != "!="
+
+    def holds(state: State) -> bool:
+        return comparison.holds(state) == equal
+
+    if not comparison.of_node:
+        return Condition(words, holds, None, why_not="it sees only the fields of nodes")
+
+    def true(system: System) -> Verdict:
+        nodes = (node for node in system.all(kind) if node.pid == pid)
+        return any(bool(comparison.of(node) == comparison.wanted) == equal for node in nodes)
+
+    return Condition(words, holds, true)
+
+
+def _in_flight(session: Session, words: str, kind: str, none: bool) -> Condition:
+    """Build an "in flight" condition. A search treats a message as in flight once it is sent."""
+    known = {name.lower(): event for name, event in session.protocol.events.items()}
+    known |= {event.label.lower(): event for event in session.protocol.events.values()}
+    event = known.get(kind.lower())
+    if event is None:
+        raise BadInput(unknown("message", kind, list(session.protocol.events)))
+
+    def holds(state: State) -> bool:
+        there = any(type(f.envelope.message) is event for f in state.flights.values())
+        return there != none
+
+    if none or not issubclass(event, Message):
+        return Condition(words, holds, None, why_not=BLIND)
+    sends = FromHere(event, sent(event))
+    already = holds(session.state)
+
+    def true(system: System) -> Verdict:
+        return already or bool(system.seen(sends))
+
+    return Condition(words, holds, true, (sends,))
+
+
+def _node(session: Session, words: str, pid: Pid, word: str) -> Condition:
+    kind = type(session.world.nodes[session.resolver.node(pid)])
+    if word == "decided":
+        return _decided(session, words, pid)
+    down = word == "down"
+    return Condition(
+        words,
+        lambda state: (pid in state.world.down) == down,
+        lambda system: (pid in {node.pid for node in system.up(kind)}) != down,
+    )
+
+
+def _decided(session: Session, words: str, pid: Pid) -> Condition:
+    events = session.protocol.events.values()
+    decisions = tuple(outputs(event) for event in events if issubclass(event, Decision))
+    already = pid in session.state.decisions
+
+    def true(system: System) -> Verdict:
+        return already or any(pid == who for each in decisions for who, _ in system.seen(each))
+
+    return Condition(words, lambda state: pid in state.decisions, true, decisions)
+
+
+def _property(session: Session, words: str, name: str, word: str) -> Condition:
+    names = {n.lower(): p for p in session.properties for n in (p.name, *p.ids)}
+    wanted = names.get(name.lower())
+    if wanted is None:
+        raise BadInput(unknown("property", name, [p.name for p in session.properties]))
+
+    def holds(state: State) -> bool:
+        return quick_words(state, [wanted])[wanted.name] == word
+
+    goal = wanted.kind == "eventually"
+    if goal != (word == "reached"):
+        return Condition(words, holds, None, why_not=f"{wanted.name} is never {word}")
+    if wanted.kind == "between":
+        return Condition(words, holds, None, why_not=f"use search {wanted.name} instead")
+    if goal:
+        return Condition(words, holds, wanted, wanted.sees)
+    return Condition(words, holds, lambda system: not wanted(system), wanted.sees)

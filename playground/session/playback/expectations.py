@@ -1,0 +1,253 @@
+"""Validates a scenario's expectations and compares them with the current state.
+
+"p1.n" = "(1, p1)"        a node's field, in the notation; "p1.output" is its last output
+"p1.clock" = "5.5"        its local time, in models with clocks
+p1 = "down"               a node is up or down
+agreement = "holds"       a property's verdict, by its name or one of its ids
+in_flight = {Accept = 3}  messages in flight, by kind or as a total
+messages = {Prepare = 6}  messages sent so far
+total = 15                a cost: total, delays, first_decision, stable_writes, write_delays
+outside = ["auth"]        exactly these assumptions were violated; or how: "forged Accept"
+refused = ["tick"]        lines of the notation that can't be executed now
+detector = ["Omega"]      exactly these detector classes fit the outputs so far
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any, get_args
+
+from playground.protocol import Message, Property
+from playground.protocol.detector import CLASSES, classes
+from playground.protocol.model import Assumption
+from playground.session.oracle import scenes
+from playground.session.playback.fields import FieldCondition, compared, node_and_field
+from playground.session.session import Session
+from playground.session.state import cost
+from playground.session.verdicts import Word, bugs
+from playground.text.errors import BadInput, nearest, unknown
+from playground.text.grammar import parse
+from playground.values import Record, text
+
+COUNTS = ("in_flight", "messages")
+LISTS = ("outside", "refused", "detector")
+COSTS = ("total", "delays", "first_decision", "stable_writes", "write_delays")
+SUMS = (*COUNTS, *LISTS, *COSTS)
+"""The keys that refer to the whole system, even if a node has the same name."""
+
+WORDS: dict[str, tuple[Word, ...]] = {
+    "always": ("holds", "violated"),
+    "between": ("holds", "violated"),
+    "eventually": ("reached", "blocked", "livelock", "open", "violated"),
+}
+
+
+class Expectation(Record):
+    """An expected value and the actual one. `step` counts from 1; 0 is the end of the scenario."""
+
+    step: int
+    what: str
+    expected: str
+    got: str
+    ok: bool
+
+
+def flat(session: Session, expected: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """Yield the expectations of a table, flattening an unquoted `p1.n`, which TOML nests."""
+    for what, wanted in expected.items():
+        if what in session.world.nodes and isinstance(wanted, Mapping):
+            yield from ((f"{what}.{field}", value) for field, value in wanted.items())
+        else:
+            yield what, wanted
+
+
+def check(session: Session, what: str, expected: Any) -> None:
+    """Raise BadInput if an expectation is invalid in every state of this session."""
+    if what in COUNTS:
+        for kind, n in _table(what, expected).items():
+            session.protocol.event(Message, kind)
+            _number(f"{what}.{kind}", n)
+    elif what in LISTS:
+        for line in _lines(what, expected):
+            _LINES[what](line)
+    elif what in COSTS:
+        if expected is not None:
+            _number(what, expected)
+    elif what in session.world.nodes:
+        _one_of(what, expected, ("up", "down"))
+    elif node_and_field(session, what):
+        _compared(session, what, expected)
+    else:
+        p = _property(session, what)
+        _one_of(what, expected, WORDS[p.kind])
+
+
+def compare(session: Session, step: int, what: str, expected: Any) -> list[Expectation]:
+    """Compare an expectation with the current state. Raises BadInput if it is invalid."""
+    check(session, what, expected)
+    if what == "in_flight":
+        return _counts(session, step, what, expected, _in_flight(session))
+    if what == "messages":
+        return _counts(session, step, what, expected, cost(session.state)["messages"])
+    if what == "outside":
+        return [_outside(session, step, expected)]
+    if what == "refused":
+        return [_refused(session, step, line) for line in expected]
+    if what == "detector":
+        return [_detector(session, step, expected)]
+    if what in COSTS:
+        got = cost(session.state)[what]
+        return [Expectation(step, what, text(expected), text(got), got == expected)]
+    if what in session.world.nodes:
+        got = "down" if what in session.world.down else "up"
+        return [Expectation(step, what, expected, got, got == expected)]
+    if node_and_field(session, what):
+        return [_field(session, step, what, expected)]
+    got = session.verdicts()[_property(session, what).name]
+    return [Expectation(step, what, expected, got, got == expected)]
+
+
+def surprises(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[Expectation]:
+    """Return a failed expectation for each bug in a run that expects no violation at all."""
+    if _expected_violations(session, tables):
+        return []
+    found = bugs(session.state, session.properties)
+    return [Expectation(0, bug.property, "holds", "violated", False) for bug in found]
+
+
+def further_violations(session: Session, tables: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Return a warning for each unmentioned bug in a run that expects another violation.
+
+    These are not failures: a fault often violates several properties, and protocols gain new ones.
+    """
+    expected = _expected_violations(session, tables)
+    return [
+        f'{bug.property} is violated, too; to expect that, add {bug.property} = "violated"'
+        for bug in bugs(session.state, session.properties)
+        if expected and bug.property not in expected
+    ]
+
+
+def _expected_violations(session: Session, tables: Iterable[Mapping[str, Any]]) -> set[str]:
+    keys = {key.lower() for table in tables for key, word in table.items() if word == "violated"}
+    return {p.name for p in session.properties if keys & {*map(str.lower, (p.name, *p.ids))}}
+
+
+def _property(session: Session, name: str) -> Property:
+    try:
+        return session.protocol.property(name)
+    except BadInput:
+        pids = session.world.rules.pids
+        if "." in name:
+            raise BadInput(unknown("node", name.partition(".")[0], pids)) from None
+        names = [p.name for p in session.properties]
+        raise BadInput(unknown("expectation", name, [*names, *SUMS, *pids])) from None
+
+
+def _one_of(what: str, expected: Any, words: tuple[str, ...]) -> None:
+    if expected not in words:
+        near = nearest(str(expected), words)
+        hint = f"did you mean {near}?" if near else f"choose from {', '.join(words)}"
+        raise BadInput(f"{what} can't be {text(expected)}; {hint}")
+
+
+def _number(what: str, expected: Any) -> None:
+    if type(expected) is not int or expected < 0:
+        raise BadInput(f"{what} should be a count, not {text(expected)}")
+
+
+def _table(what: str, expected: Any) -> Mapping[str, Any]:
+    if type(expected) is int:
+        _number(what, expected)
+        return {}
+    if not isinstance(expected, Mapping):
+        raise BadInput(f"{what} takes a number or a table, as in {{ Accept = 3 }}")
+    return expected
+
+
+def _assumption(entry: str) -> None:
+    """Raise BadInput if an `outside` entry looks like a misspelt assumption."""
+    names = get_args(Assumption)
+    near = nearest(entry, names)
+    if near and near != entry.lower() and " " not in entry.strip():
+        raise BadInput(f"outside: {entry!r} is not an assumption; did you mean {near}?")
+
+
+def _compared(session: Session, what: str, expected: Any) -> FieldCondition:
+    """Parse an expectation about a node's field."""
+    pid, field = node_and_field(session, what) or ("", "")
+    return compared(session, pid, field, expected if isinstance(expected, str) else text(expected))
+
+
+def _field(session: Session, step: int, what: str, expected: Any) -> Expectation:
+    comparison = _compared(session, what, expected)
+    wanted, got = comparison.wanted, comparison.now(session.state)
+    show = str if comparison.name == "output" else text
+    return Expectation(step, what, show(wanted), show(got), comparison.holds(session.state))
+
+
+def _in_flight(session: Session) -> Counter[str]:
+    return Counter(type(f.envelope.message).__name__ for f in session.state.in_flight())
+
+
+def _counts(
+    session: Session, step: int, what: str, expected: Any, got: Mapping[str, int]
+) -> list[Expectation]:
+    """Compare message counts by kind (name or label) or in total. An empty table expects none."""
+    total = sum(got.values())
+    if not expected or isinstance(expected, int):
+        wanted = expected or 0
+        return [Expectation(step, what, str(wanted), str(total), total == wanted)]
+    found = []
+    for kind, n in expected.items():
+        count = got.get(session.protocol.event(Message, kind).__name__, 0)
+        found.append(Expectation(step, f"{what}.{kind}", str(n), str(count), count == n))
+    return found
+
+
+def _outside(session: Session, step: int, expected: list[str]) -> Expectation:
+    """Compare the violated assumptions. Each must be listed, by its name or by its description."""
+    left = {o.breach for o in session.state.outside}
+    wanted = [e.lower() for e in expected]
+    ok = all(b.assumption in wanted or b.what.lower() in wanted for b in left) and all(
+        any(w in (b.assumption, b.what.lower()) for b in left) for w in wanted
+    )
+    return Expectation(step, "outside", _listed(expected), _listed(session.outside()), ok)
+
+
+def _refused(session: Session, step: int, line: str) -> Expectation:
+    """Check that a line of the notation is refused in the current state."""
+    why = session.refusal(line)
+    return Expectation(step, "refused", line, why or "possible", why is not None)
+
+
+def _detector(session: Session, step: int, expected: list[str]) -> Expectation:
+    """Compare the detector classes that fit the outputs so far."""
+    got = classes(scenes(session.history))
+    ok = set(got) == set(expected)
+    return Expectation(step, "detector", _listed(expected), _listed(list(got)), ok)
+
+
+_LINES: dict[str, Callable[[str], object]] = {
+    "outside": _assumption,
+    "refused": parse,
+    "detector": lambda name: _one_of("detector", name, tuple(CLASSES)),
+}
+
+
+def _lines(what: str, expected: Any) -> list[str]:
+    if isinstance(expected, list) and all(isinstance(e, str) for e in expected):
+        return expected
+    raise BadInput(f"{what} takes a list of strings, as in {_EXAMPLES[what]}")
+
+
+_EXAMPLES = {
+    "outside": '["auth"]',
+    "refused": '["forge Accept p2>a1 n=(9, p2) value=X"]',
+    "detector": '["eventually perfect", "Omega"]',
+}
+
+
+def _listed(entries: list[str]) -> str:
+    return ", ".join(entries) or "nothing"

@@ -1,0 +1,384 @@
+"""Plays a scenario's script step by step, checking the expectations after each step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from functools import cached_property
+from itertools import takewhile
+from typing import Any, NamedTuple
+from warnings import warn_explicit
+
+from playground.catalog import catalog
+from playground.catalog.scenario import Question, Scenario, ScenarioFile, ScenarioStep
+from playground.core import CannotStep
+from playground.core.errors import nondeterminism_message
+from playground.session.branch import Branch
+from playground.session.long_run import Cancelled, LongTask, Parts, execute_all, steps_of
+from playground.session.playback.expectations import (
+    Expectation,
+    check,
+    compare,
+    flat,
+    further_violations,
+    surprises,
+)
+from playground.session.playback.fields import node_and_field
+from playground.session.playback.proof import proof
+from playground.session.session import Session
+from playground.text import commands as c
+from playground.text.errors import BadInput, Place
+from playground.text.grammar import parse
+from playground.values import replace
+
+WATCHED = 500
+"""The most session steps in a script step that are replayed to check for nondeterminism."""
+
+
+class Played(NamedTuple):
+    """An executed script step, with the session steps that it took and its checked expectations."""
+
+    number: int
+    step: ScenarioStep
+    taken: range
+    expectations: list[Expectation]
+
+
+class Taken(NamedTuple):
+    """The executed commands of script step `number`, counted from 0. `first` is their first session
+    step; `earliest` is lower if they went back in the history.
+    """
+
+    number: int
+    first: int
+    earliest: int
+
+
+class _Mark(NamedTuple):
+    """The branch and session step where a script step ended, and the step after which it began."""
+
+    branch: Branch
+    step: int
+    first: int
+
+
+class Playback:
+    """A scenario and its session. The position in the script follows the session's history, so
+    undone script steps are played again.
+    """
+
+    def __init__(self, file: ScenarioFile, seed: int | None = None, again: bool = True) -> None:
+        """Without `again`, an unchanged protocol file is not re-imported, so that this session's
+        worlds can be compared with those of an earlier one."""
+        self.file = file
+        self.scenario: Scenario = file.scenario
+        self._seed = seed
+        self._marks: list[_Mark] = []
+        try:
+            protocol = catalog.load(self.scenario.protocol, file.path.parent, again)
+        except BadInput as error:
+            raise error.at(file.place("protocol")) from None
+        try:
+            nodes = protocol.setup(self.scenario.setup)
+            model = self.scenario.model.over(protocol.model(nodes))
+            self.session = Session(protocol, self.scenario.setup, model)
+        except BadInput as error:
+            raise error.at(self._setup_place(error)) from None
+        if self.scenario.start > self.total:
+            raise BadInput(f"the script has only {self.total} steps").at(file.place("start"))
+        self._commands = [self._parsed(i, step) for i, step in enumerate(self.scenario.step)]
+        self._check_names()
+
+    @property
+    def total(self) -> int:
+        """The number of steps in the script."""
+        return len(self.scenario.step)
+
+    @property
+    def done(self) -> int:
+        """The number of script steps executed on the current branch, including any that later ones
+        undid.
+        """
+        history = self.session.history
+        for number in range(len(self._marks), 0, -1):
+            branch, step, _ = self._marks[number - 1]
+            if step <= history.step and history.branch.owner(step) is branch:
+                return number
+        return 0
+
+    @property
+    def began(self) -> int:
+        """The latest earlier session step at which a script step ended, or 0 if there is none."""
+        here = self.session.history.step
+        return max((step for step in self._ends if step < here), default=0)
+
+    @property
+    def before(self) -> int:
+        """The session step to return to when the user goes back one step in the script.
+
+        If the user took steps after the current script step, it is the end of that script step.
+        Otherwise it is the end of the previous one, which is the current session step if the script
+        step has no commands.
+        """
+        here = self.session.history.step
+        *earlier, last = 0, *self._ends
+        return last if last < here or not earlier else earlier[-1]
+
+    @property
+    def _ends(self) -> list[int]:
+        """The session step at which each executed script step ended."""
+        return [mark.step for mark in self._marks[: self.done]]
+
+    @property
+    def _undone(self) -> _Mark | None:
+        """The mark of the next script step, if that step was partly undone."""
+        history = self.session.history
+        for mark in self._marks[self.done : self.done + 1]:
+            if mark.first < history.step and history.branch.owner(mark.step) is mark.branch:
+                return mark
+        return None
+
+    @property
+    def left(self) -> int | None:
+        """The session step after which the run diverged from the script, or None if it has not."""
+        end = 0
+        for mark in self._marks[: self.done]:
+            if mark.first != end:
+                return end
+            end = mark.step
+        return end if end < self.session.history.step and self._undone is None else None
+
+    @property
+    def passed(self) -> bool:
+        """Whether any step was taken after the current script step."""
+        return (0, *self._ends)[-1] < self.session.history.step
+
+    @property
+    def executed(self) -> list[tuple[range, ScenarioStep]]:
+        """The executed script steps, each with the session steps that it took."""
+        done = zip(self._marks[: self.done], self.scenario.step, strict=False)
+        return [(range(mark.first + 1, mark.step + 1), step) for mark, step in done]
+
+    def next(self) -> Played:
+        """Execute the next script step. Raises BadInput with the location in the file; the step's
+        earlier lines stay executed.
+        """
+        return self.finish(self.begin())
+
+    def begin(self) -> LongTask[Taken]:
+        """Return a task that executes the next script step, or redoes its undone part. Pass the
+        task to `finish`.
+        """
+        number = self.done
+        if number >= self.total:
+            raise BadInput("the script is over")
+        undone = self._undone
+        commands = [c.GoToCommand(str(undone.step))] if undone else self._commands[number]
+        total = sum(map(steps_of, commands))
+        return LongTask(f"step {number + 1} of the script", total, self._take(number, commands))
+
+    def _take(self, number: int, commands: Sequence[c.Command]) -> Parts[Taken]:
+        """Execute a script step's commands. If one fails, the earlier ones stay executed."""
+
+        def refused(i: int, error: BadInput) -> None:
+            raise error.at(self.file.place("step", number, "do", i)) from error
+
+        first = earliest = self.session.state.step + 1
+        for done in (parts := execute_all(self.session, commands, refused)):
+            earliest = min(earliest, self.session.state.step + 1)
+            try:
+                yield done
+            except Cancelled as stop:  # a long run records how far it got
+                parts.throw(stop)
+        return Taken(number, first, earliest)
+
+    def finish(self, begun: LongTask[Taken]) -> Played:
+        """Complete a task from `begin` and check the step's expectations. Raises BadInput."""
+        number, steps = self._complete(begun)
+        step = self.scenario.step[number]
+        expected = self._compared(number + 1, step.expect, "step", number, "expect")
+        return Played(number + 1, step, steps, expected)
+
+    def skip(self) -> None:
+        """Execute the next script step without checking its expectations. Raises BadInput."""
+        self._complete(self.begin())
+
+    def _complete(self, begun: LongTask[Taken]) -> tuple[int, range]:
+        """Complete a task, and return the script step's index and its session steps."""
+        taken = begun.finish()
+        assert taken is not None, "a step that was stopped is not done"
+        number = taken.number
+        self._ended(number, self._mark(taken.first - 1))
+        self.proof(number + 1)
+        steps = range(taken.earliest, self.session.history.step + 1)
+        self._warn_of_chance(number, steps)
+        return number, steps
+
+    def _warn_of_chance(self, number: int, taken: range) -> None:
+        """Warn if replaying these steps gives another result, which would break undo, saving and
+        seeds.
+        """
+        history = self.session.history
+        if not 0 < len(taken) <= WATCHED:
+            return
+        with suppress(CannotStep):  # such as a message that was not sent this time
+            *_, (_, again) = history.skim(taken[0], taken[-1])
+            if again.state.world == history.state.world:
+                return
+        walks = (history.walk(taken[0], taken[-1]) for _ in range(2))
+        for (_, one), (_, other) in zip(*walks, strict=True):
+            for a, b in zip(one.step.node_steps, other.step.node_steps, strict=False):
+                if (a.after, list(a.effects)) != (b.after, list(b.effects)):
+                    place = self.file.place("step", number, "do")
+                    message = nondeterminism_message(a.pid, a.before, a.event)
+                    warn_explicit(message, UserWarning, place.file, place.line or 1)
+                    return
+
+    def proof(self, number: int) -> int | None:
+        """Return the session step that shows the answer to the question in executed step `number`.
+
+        Return None if the question names no proof. Raises BadInput if no step matches.
+        """
+        asked = self.scenario.step[number - 1].ask
+        if asked is None or not asked.proof:
+            return None
+        step = proof(self.session, asked.proof, self._marks[number - 1].step)
+        if step is None:
+            place = self.file.place("step", number - 1, "ask", "proof")
+            raise BadInput(f"the proof {asked.proof!r} matches no step so far", place)
+        return step
+
+    @property
+    def first(self) -> int:
+        """The session step after which the current script step began."""
+        return self._marks[self.done - 1].first if self.done else 0
+
+    def mark(self, done: int, first: int) -> None:
+        """Record that exactly `done` script steps lead to the current state, and that the last of
+        them began after session step `first`.
+        """
+        self._marks = [*self._marks[: max(done - 1, 0)], self._mark(first)][:done]
+
+    def unmark(self) -> None:
+        """Mark the current script step as not executed."""
+        del self._marks[self.done - 1 :]
+
+    def _ended(self, number: int, here: _Mark) -> None:
+        """Record the end of a script step. If it ended here before, later steps can be redone."""
+        later = self._marks[number:]
+        if later and later[0][:2] == here[:2]:
+            here, *later = later
+            self._marks[number:] = [here, *takewhile(lambda mark: mark.step > here.step, later)]
+        else:
+            self._marks[number:] = [here]
+
+    def _mark(self, first: int) -> _Mark:
+        """Return a mark for a script step that began after step `first` and ends at the current
+        step.
+        """
+        history = self.session.history
+        return _Mark(history.branch.owner(history.step), history.step, first)
+
+    def play(self, until: int | None = None) -> Iterator[Played]:
+        """Execute and yield the remaining script steps, up to step `until`."""
+        while self.done < min(self.total, self.total if until is None else until):
+            yield self.next()
+
+    def end(self) -> list[Expectation]:
+        """Check the scenario's final expectations, and that there is no bug that it does not
+        expect.
+        """
+        return [*self._compared(0, self.scenario.end, "end"), *self.surprises()]
+
+    def surprises(self) -> list[Expectation]:
+        """Return the bugs of a scenario that expects no violation."""
+        return surprises(self.session, self._tables)
+
+    def warnings(self) -> list[str]:
+        """Describe the bugs other than the violations that the scenario expects."""
+        edited = self.scenario.program_hash not in ("", self.session.protocol.program_hash())
+        notes = ["the program has been edited since this scenario was saved"] * edited
+        return [*further_violations(self.session, self._tables), *notes]
+
+    @property
+    def _tables(self) -> list[dict[str, Any]]:
+        return [self.scenario.end, *(step.expect for step in self.scenario.step)]
+
+    def _compared(self, step: int, table: dict[str, Any], *keys: str | int) -> list[Expectation]:
+        found = []
+        for what, expected in flat(self.session, table):
+            try:
+                found += compare(self.session, step, what, expected)
+            except BadInput as error:
+                raise error.at(self._place(what, *keys)) from None
+        return found
+
+    def _place(self, what: str, *keys: str | int) -> Place:
+        """Return the location of an expectation, whether or not its key is quoted."""
+        place = self.file.place(*keys, what)
+        return (
+            place if place != self.file.place(*keys) else self.file.place(*keys, *what.split("."))
+        )
+
+    def _parsed(self, number: int, step: ScenarioStep) -> list[c.Command]:
+        parsed = []
+        for i, line in enumerate(step.do):
+            try:
+                command = parse(line)
+            except BadInput as error:
+                raise error.at(self.file.place("step", number, "do", i)) from None
+            if (
+                isinstance(command, c.RunCommand)
+                and command.policy == "random"
+                and self._seed is not None
+            ):
+                command = replace(command, seed=self._seed)
+            parsed.append(command)
+        return parsed
+
+    def _check_names(self) -> None:
+        """Validate every name in the script, including steps that a run will not reach."""
+        for number, step in enumerate(self.scenario.step):
+            for i, command in enumerate(self._commands[number]):
+                try:
+                    self.session.resolver.check(command)
+                except BadInput as error:
+                    raise error.at(self.file.place("step", number, "do", i)) from None
+            self._check_expected(step.expect, "step", number, "expect")
+            if step.ask and step.ask.answer not in step.ask.choices:
+                place = self.file.place("step", number, "ask", "answer")
+                raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", place)
+            self._check_proof(number, step.ask)
+        self._check_expected(self.scenario.end, "end")
+
+    def _check_proof(self, number: int, asked: Question | None) -> None:
+        if asked is not None and asked.proof:
+            try:
+                self.session.resolver.check(parse(asked.proof))
+            except BadInput as error:
+                raise error.at(self.file.place("step", number, "ask", "proof")) from None
+
+    @cached_property
+    def _byzantine(self) -> set[str]:
+        """The nodes to which the script gives a Byzantine strategy."""
+        commands = (each for step in self._commands for each in step)
+        return {e.pid for e in commands if isinstance(e, c.CorruptCommand) and e.strategy}
+
+    def _check_expected(self, table: dict[str, Any], *keys: str | int) -> None:
+        """Validate expectations, except on Byzantine nodes, whose strategies may add fields."""
+        for what, expected in flat(self.session, table):
+            about = node_and_field(self.session, what)
+            if about is not None and about[0] in self._byzantine:
+                continue
+            try:
+                check(self.session, what, expected)
+            except BadInput as error:
+                raise error.at(self._place(what, *keys)) from None
+
+    def _setup_place(self, error: BadInput) -> Place:
+        if error.sentence.startswith("model."):
+            return self.file.place(*error.sentence.partition(":")[0].split("."))
+        for name in self.scenario.setup:
+            if f"{name!r}" in error.sentence or f"argument {name}:" in error.sentence:
+                return self.file.place("setup", name)
+        return self.file.place("setup")

@@ -1,0 +1,210 @@
+"""Saves a session as a scenario that replays to the same state."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Generator, Iterator, Sequence
+from contextlib import suppress
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+import msgspec
+
+from playground.catalog import program_names
+from playground.catalog.scenario import Scenario, ScenarioStep, assumptions_of, dump
+from playground.protocol.roles import variables
+from playground.session.events import spell
+from playground.session.playback.expectations import SUMS
+from playground.session.playback.fields import compared
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import MessageAction, SessionAction
+from playground.session.verdicts import run_to_end
+from playground.text.commands import Selector
+from playground.text.errors import BadInput
+from playground.text.writing import write_text
+from playground.values import text
+
+CROWDED = 500
+"""The number of messages in flight above which a saved script names them only by id."""
+
+SEPARATE = 1000
+"""The most consecutive commands that are saved as a step each. Earlier ones share one step."""
+
+_DEVICE = re.compile(r"(con|prn|aux|nul|com\d|lpt\d) *(\.|$)|.*:", re.IGNORECASE)
+"""Names that Windows opens as a device, or as a hidden stream of another file."""
+
+
+def file_of(name: str) -> Path:
+    """Return the path for a typed name, which may be in quotes. Raises BadInput."""
+    name = re.sub(r"""^(["'])(.*)\1$""", r"\2", name.strip())
+    try:
+        path = Path(name).expanduser()
+    except RuntimeError:
+        raise BadInput(f"unknown home folder in {name}") from None
+    if path.name in ("", "..") or "\0" in name or (os.name == "nt" and _DEVICE.match(path.name)):
+        raise BadInput(f"{name or 'nothing'} is not a valid file name")
+    return path if path.suffix.lower() == ".toml" else path.with_name(f"{path.name}.toml")
+
+
+def as_scenario(
+    session: Session,
+    title: str,
+    lesson: str = "",
+    executed: Sequence[tuple[range, ScenarioStep]] = (),
+) -> Scenario:
+    """Return the run so far as a scenario that expects its final state. Executed script steps,
+    given with their session steps, keep their narration.
+    """
+    return _scenario(session, script(session), title, lesson, executed)
+
+
+def _scenario(
+    session: Session,
+    lines: Sequence[str],
+    title: str,
+    lesson: str,
+    executed: Sequence[tuple[range, ScenarioStep]],
+) -> Scenario:
+    world = session.world
+    verdicts = session.verdicts().items()
+    end: dict[str, Any] = {name: word for name, word in verdicts if name not in world.nodes}
+    end["outside"] = session.outside()
+    for pid in world.rules.pids:
+        end |= _fields(session, pid)
+        if pid not in SUMS:
+            end[pid] = "down" if pid in world.down else "up"
+    return Scenario(
+        title=title,
+        protocol=session.protocol.place,
+        lesson=lesson,
+        setup=session.setup,
+        model=assumptions_of(world.rules.model),
+        step=_steps(lines, executed, session.ends()),
+        end=end,
+        program_hash=session.protocol.program_hash(),
+    )
+
+
+def _fields(session: Session, pid: str) -> Iterator[tuple[str, str]]:
+    """Yield an expectation for each field of a node.
+
+    A value that the notation cannot read back, such as an enum in an `int` field, is left out:
+    its expectation would make the saved file fail.
+    """
+    for name, value, _ in variables(session.world.nodes[pid]):
+        written = text(value)
+        with suppress(BadInput):
+            if compared(session, pid, name, written).holds(session.state):
+                yield f"{pid}.{name}", written
+
+
+def _steps(
+    lines: Sequence[str], executed: Sequence[tuple[range, ScenarioStep]], ends: Sequence[int]
+) -> list[ScenarioStep]:
+    """Interleave the executed script steps with the user's own commands, which end at `ends`."""
+    steps: list[ScenarioStep] = []
+    here = 0
+    for taken, step in _surviving(executed, len(lines)):
+        first, last = taken.start - 1, taken.stop - 1
+        steps += _own(lines, here, first, ends)
+        steps.append(
+            ScenarioStep(say=step.say, ask=step.ask, notes=step.notes, do=list(lines[first:last]))
+        )
+        here = last
+    return [*steps, *_own(lines, here, len(lines), ends)] or [ScenarioStep()]
+
+
+def _surviving(
+    executed: Sequence[tuple[range, ScenarioStep]], end: int
+) -> list[tuple[range, ScenarioStep]]:
+    """Omit the script steps that rewind the run, and the steps that they undid."""
+    kept = []
+    for taken, step in reversed(executed):
+        if taken.start <= taken.stop <= end + 1:
+            kept.append((taken, step))
+            end = taken.start - 1
+    return kept[::-1]
+
+
+def _own(
+    lines: Sequence[str], first: int, last: int, ends: Sequence[int]
+) -> Iterator[ScenarioStep]:
+    """Yield one step for each user command between two session steps."""
+    if first < last:
+        between = [end for end in ends if first < end < last][-SEPARATE:]
+        for begin, end in pairwise([first, *between, last]):
+            yield ScenarioStep(do=list(lines[begin:end]))
+
+
+def script(session: Session) -> list[str]:
+    """Return the lines of the notation that lead from the start to the current state."""
+    return run_to_end(_spelling(session))
+
+
+def _spelling(session: Session) -> Generator[int, None, list[str]]:
+    history = session.history
+    lines = []
+    before = history.at(0)
+    for step, result in history.walk(1, history.step):
+        lines.append(_line(session, before, history.action(step)))
+        before = result.state
+        yield step
+    return lines
+
+
+def saving(
+    session: Session,
+    path: Path,
+    title: str,
+    lesson: str = "",
+    executed: Sequence[tuple[range, ScenarioStep]] = (),
+    solves: str = "",
+) -> Generator[int, None, None]:
+    """Save the session atomically, yielding the number of steps converted so far.
+
+    `solves` names the attempted challenge. Raises BadInput.
+    """
+    lines = yield from _spelling(session)
+    for _ in session.judging():
+        yield len(lines)
+    scenario = _scenario(session, lines, title, lesson, executed)
+    write(msgspec.structs.replace(scenario, solves=solves), path)
+
+
+def write(scenario: Scenario, path: Path) -> None:
+    """Write a scenario completely or not at all. Raises BadInput."""
+    protocol = seen_from(path, scenario.protocol)
+    if scenario.solves and Path(protocol).is_absolute():  # a solution goes to another machine
+        try:
+            protocol = Path(os.path.relpath(protocol, path.parent.resolve())).as_posix()
+        except ValueError:  # on another Windows drive
+            protocol = Path(protocol).name
+    write_text(dump(msgspec.structs.replace(scenario, protocol=protocol)), path)
+
+
+def seen_from(path: Path, protocol: str) -> str:
+    """Name a protocol in or below the file's folder by a relative path, so both can be moved."""
+    if program_names.is_program(protocol):
+        workload, program = program_names.split(protocol)
+        return program_names.program_name(workload, seen_from(path, program))
+    folder = path.parent.resolve()
+    if Path(protocol).is_absolute() and Path(protocol).is_relative_to(folder):
+        return Path(protocol).relative_to(folder).as_posix()
+    return protocol
+
+
+def _line(session: Session, before: State, action: SessionAction) -> str:
+    """Format an action, naming its message by kind and link if unambiguous, or else by id."""
+    if not isinstance(action, MessageAction) or len(before.flights) > CROWDED:
+        return spell(before, action)
+    flight = before.flights[action.key]
+    src, dst, message = flight.envelope.src, flight.envelope.dst, flight.envelope.message
+    selector = Selector(kind=type(message).__name__, src=src, dsts=(dst,))
+    try:
+        meant = session.resolver.flights(before, selector)
+    except BadInput:
+        return spell(before, action)
+    return f"{action.verb} {selector}" if meant[0].key == action.key else spell(before, action)

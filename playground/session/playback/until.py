@@ -1,0 +1,60 @@
+"""Runs until a condition holds: `until p1.phase == done`, `until agreement violated` ...
+
+The fair schedule is simulated ahead to count the steps. The executed command is then a plain `run
+fifo N`, which a scenario can record.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+
+from playground.core import CannotStep
+from playground.session.playback.conditions import read
+from playground.session.schedule import FairSchedule, Schedule
+from playground.session.session import Session
+from playground.session.transitions import advance
+from playground.session.verdicts import FairRun, run_to_end
+from playground.text import commands as c
+from playground.text.errors import BadInput
+
+MAX_STEPS = 5_000
+"""The maximum number of steps to look ahead."""
+
+
+def until(session: Session, wanted: str) -> c.RunCommand:
+    """Return the fair run after which the condition first holds. Raises BadInput if the condition
+    is invalid or never holds.
+    """
+    return run_to_end(looking(session, wanted))
+
+
+def looking(session: Session, wanted: str) -> Generator[int, None, c.RunCommand]:
+    """Compute `until` incrementally, yielding the number of steps tried."""
+    condition = read(session, wanted)
+    if condition.holds(session.state):
+        raise BadInput(f"this is already true: {condition.words}")
+    state, run = session.state, _ahead(wanted)
+    for steps in range(1, MAX_STEPS + 1):
+        action = run.next(state)
+        if action is None:
+            over = (
+                "the run only repeats itself" if getattr(run, "period", 0) else "nothing can happen"
+            )
+            raise BadInput(f"{wanted} never holds: after {steps - 1} steps {over}")
+        try:
+            state = advance(state, action, session.monitor).state
+        except CannotStep as error:
+            raise BadInput(str(error)) from error
+        if condition.holds(state):
+            return c.RunCommand("fifo", steps)
+        yield steps
+    raise BadInput(f"{wanted} does not hold within {MAX_STEPS:,} steps of the fair schedule")
+
+
+def _ahead(wanted: str) -> Schedule:
+    """Return the fair schedule with which to look ahead for a condition.
+
+    It stops when the run repeats itself, unless the condition is on a field: a counter may still
+    reach the value.
+    """
+    return FairSchedule() if "." in wanted else FairRun()

@@ -1,0 +1,48 @@
+"""Repeats a simulation for several set-ups of a protocol."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Literal, get_args, get_origin, get_type_hints
+
+from playground.catalog.catalog import ProtocolFile
+from playground.session.simulate import Plan
+from playground.text.errors import BadInput, unknown
+from playground.text.notation import items
+
+
+def variations(plan: Plan, vary: str) -> dict[str, Plan]:
+    """Return the plans for --vary, by name. Raises BadInput.
+
+    "n=3,5" gives "n=3" and "n=5", a bare name gives one plan per possible value, and "" gives the
+    plan itself under the name "".
+    """
+    if not vary:
+        return {"": plan}
+    name, equals, given = vary.partition("=")
+    name = name.strip()
+    if name in plan.setup:
+        raise BadInput(f"{name} is given to both --set and --vary; choose one")
+    values = items(given) if given.strip() else ([] if equals else _all(plan.protocol, name))
+    if not values:
+        raise BadInput(f"--vary {name} needs values, as in --vary {name}=3,5")
+    none = {"none"} if name == "bug" else set()
+    return {
+        f"{name}={value}": plan
+        if value in none
+        else replace(plan, setup={**plan.setup, name: value})
+        for value in values
+    }
+
+
+def _all(protocol: ProtocolFile, name: str) -> list[str]:
+    """Return all values of a set-up parameter, or [] if they can't be enumerated."""
+    if name == "bug" and protocol.bugs:
+        return ["none", *protocol.bugs]
+    if name not in protocol.parameters:
+        known = [*protocol.parameters, *(["bug"] if protocol.bugs else [])]
+        raise BadInput(unknown(f"setup argument of {protocol.name}", name, known))
+    kind = get_type_hints(protocol.module.setup)[name]
+    if kind is bool:
+        return ["false", "true"]
+    return [str(value) for value in get_args(kind)] if get_origin(kind) is Literal else []

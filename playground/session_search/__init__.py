@@ -1,1 +1,0 @@
-"""Searches that start from the current state of a session, and their reports."""

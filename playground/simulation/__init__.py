@@ -1,1 +1,0 @@
-"""Seeded runs of a protocol without a script, and their statistics."""

@@ -1,0 +1,323 @@
+"""Runs one script of faults on several protocols, each in its own lane."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from playground.catalog import catalog
+from playground.catalog.comparison import Lane, load
+from playground.protocol.services import Executed
+from playground.session.long_run import LongTask
+from playground.session.playback import expectations
+from playground.session.playback.expectations import Expectation, flat
+from playground.session.session import Session
+from playground.teaching.compare.lane_command import Turn, take_turn
+from playground.teaching.compare.partition_status import PartitionStatus, partition_status
+from playground.text.errors import BadInput, unknown
+from playground.text.grammar import parse
+from playground.text.property_names import full_title
+from playground.values import Map, text
+
+GOAL_PHRASES = {"open": "not reached yet", "livelock": "stuck in a livelock"}
+"""The verdicts on a goal that are unclear as a single word."""
+
+HISTORY = frozenset({"undo", "redo", "goto", "bookmark"})
+"""Commands that move through the history. They are not suggested, as lanes undo only together."""
+
+
+@dataclass(frozen=True)
+class LaneSummary:
+    """A summary of one lane.
+
+    goals    the verdict of each goal
+    outputs  the last output of each node
+    broken   the violated properties
+    refused  why commands of the last step were refused
+    labels   the label of each property, by name
+
+    For a register, `partition_status` has the availability and consistency that its clients see.
+    """
+
+    goals: tuple[tuple[str, str], ...]
+    outputs: tuple[tuple[str, str], ...]
+    broken: tuple[str, ...]
+    refused: tuple[str, ...]
+    partition_status: PartitionStatus
+    labels: Map[str, str] = Map()
+
+    def short_title(self, name: str) -> str:
+        return self.labels.get(name) or name
+
+    def full_title(self, name: str) -> str:
+        return full_title(name, self.labels.get(name, ""))
+
+    def __str__(self) -> str:
+        outputs = ", ".join(f"{pid} {what}" for pid, what in self.outputs)
+        parts = [
+            f"{self.full_title(goal)}: {GOAL_PHRASES.get(word, word)}" for goal, word in self.goals
+        ]
+        parts.append(outputs)
+        parts += [f"{pid} waits" for pid in self.partition_status.waiting]
+        parts += [f"{self.full_title(name)}: violated" for name in self.broken]
+        parts += [f"refused: {line}" for line in self.refused]
+        return "; ".join(p for p in parts if p) or "nothing yet"
+
+
+@dataclass(frozen=True)
+class ComparisonRow:
+    """One step of the script in all lanes, with the results of its expectations."""
+
+    number: int
+    say: str
+    views: dict[str, LaneSummary]
+    expectations: list[tuple[str, Expectation]]
+
+    @property
+    def differs(self) -> bool:
+        """Whether the lanes differ in a shared goal's verdict, in their outputs (from any node), in
+        violations or refusals, or in availability and consistency.
+        """
+        views = list(self.views.values())
+        shared = set.intersection(*({name for name, _ in v.goals} for v in views))
+        register = all(v.partition_status.totals for v in views)
+        seen = {
+            (
+                tuple(sorted((n, w) for n, w in v.goals if n in shared)),
+                frozenset(what for _, what in v.outputs),
+                bool(v.broken),
+                bool(v.refused),
+                tuple((s.available, s.consistent) for s in v.partition_status.totals if register),
+            )
+            for v in views
+        }
+        return len(seen) > 1
+
+
+class SideBySide:
+    """A comparison and its sessions, one for each lane."""
+
+    def __init__(self, path: Path, lanes: list[str] | None = None) -> None:
+        """Load a comparison with only the given lanes, selected by name or protocol, in that order.
+
+        For a script without lanes, `lanes` names the protocols. Raises BadInput.
+        """
+        self.path = path
+        self.file = load(path, lanes or [])
+        self.comparison = self.file.comparison
+        self._numbers = {lane.name: i for i, lane in enumerate(self.comparison.lane)}
+        self.lanes = [*map(self._chosen, lanes)] if lanes else self.comparison.lane
+        names = [lane.name for lane in self.lanes]
+        for name in names:
+            if names.count(name) > 1:
+                raise BadInput(f"lane {name} appears twice; give each lane a unique name")
+        if len(self.lanes) < 2:
+            raise BadInput(
+                f"a comparison needs at least two lanes; choose from {', '.join(self._numbers)}"
+            )
+        self.sessions = {lane.name: self._opened(lane) for lane in self.lanes}
+        self.turns: list[Turn] = []
+        self.rows: list[ComparisonRow] = []
+        """The result of each turn."""
+        self._check()
+
+    @property
+    def total(self) -> int:
+        """The number of steps in the script."""
+        return len(self.comparison.step)
+
+    @property
+    def done(self) -> int:
+        """The number of completed steps of the script."""
+        return sum(turn.complete for turn in self.turns)
+
+    def play(self) -> Iterator[ComparisonRow]:
+        """Play the rest of the script, yielding a row for each step."""
+        while self.done < self.total:
+            yield self.next()
+
+    def next(self) -> ComparisonRow:
+        """Play the next step of the script in all lanes. Raises BadInput if there is none."""
+        return self.finish(self.begin())
+
+    def say(self, line: str) -> ComparisonRow:
+        """Execute a command in all lanes, expanding each lane's `$words`.
+
+        Raises BadInput, with no effect, if the command is invalid or every lane refuses it.
+        """
+        return self.finish(self.begin(line))
+
+    def begin(self, line: str | None = None) -> LongTask[Turn]:
+        """Start a command, or the script's next step, as a task for `finish`. Raises BadInput."""
+        if line is None and self.done == self.total:
+            raise BadInput("the script has ended")
+        written = self.comparison.step[self.done].do if line is None else line.split("\n")
+        meant = {
+            lane.name: [m for each in written for m in self._meant(lane, each)]
+            for lane in self.lanes
+        }
+        heading = f"step {self.done + 1} of the script" if line is None else line
+        return take_turn(heading, self.sessions, meant, scripted=line is None)
+
+    def finish(self, turning: LongTask[Turn]) -> ComparisonRow:
+        """Run a task to completion, unless it was stopped, and return its row.
+
+        A stopped step of the script keeps its effects but does not count as done. Raises BadInput
+        if every lane refuses a typed command.
+        """
+        number = self.done
+        turn = turning.finish()
+        assert turn is not None, "even a stopped task has a result"
+        self.turns.append(turn)
+        refused = {name: tuple(why) for name, why in turn.refused.items()}
+        if not turn.scripted and all(refused.values()):
+            self.back()
+            raise BadInput(next(iter(refused.values()))[0])
+        views = {name: summarize(s, refused[name]) for name, s in self.sessions.items()}
+        self.rows.append(self._row_for(number, turn, views))
+        return self.rows[-1]
+
+    def _row_for(self, number: int, turn: Turn, views: dict[str, LaneSummary]) -> ComparisonRow:
+        """Build a turn's row, checking the expectations if it completed a step of the script."""
+        if not turn.complete:
+            return ComparisonRow(number, turn.heading, views, [])
+        step = self.comparison.step[number]
+        compared = [
+            (name, e)
+            for name, session in self.sessions.items()
+            for what, expected in flat(session, step.expect.get(name, {}))
+            for e in expectations.compare(session, number + 1, what, expected)
+        ]
+        return ComparisonRow(number + 1, step.say, views, compared)
+
+    def back(self) -> bool:
+        """Undo the last turn in all lanes. Return False if there is none."""
+        if not self.turns:
+            return False
+        for name, step in self.turns.pop().before.items():
+            self.sessions[name].history.go(step)
+        del self.rows[len(self.turns) :]
+        return True
+
+    def copy(self, name: str) -> Session:
+        """Return an independent copy of a lane's session."""
+        lane = next(lane for lane in self.lanes if lane.name == name)
+        session = self._opened(lane)
+        session.history = self.sessions[name].history.alone()
+        return session
+
+    def lines(self, name: str) -> list[str]:
+        """Return the commands that a lane has executed."""
+        return [line for turn in self.turns for line in turn.lines[name]]
+
+    def end(self) -> list[tuple[str, Expectation]]:
+        """Check each lane's final expectations, and that it has no unexpected violation in its
+        model.
+        """
+        found: list[tuple[str, Expectation]] = []
+        for lane in self.lanes:
+            session = self.sessions[lane.name]
+            for what, expected in flat(session, lane.end):
+                compared = expectations.compare(session, 0, what, expected)
+                found += [(lane.name, e) for e in compared]
+            found += [(lane.name, e) for e in expectations.surprises(session, self._tables(lane))]
+        return found
+
+    def warnings(self) -> list[str]:
+        """Describe the bugs besides the violations that each lane expects."""
+        further = expectations.further_violations
+        return [
+            f"{lane.name}: {warning}"
+            for lane in self.lanes
+            for warning in further(self.sessions[lane.name], self._tables(lane))
+        ]
+
+    def _tables(self, lane: Lane) -> list[dict[str, object]]:
+        return [lane.end, *(step.expect.get(lane.name, {}) for step in self.file.comparison.step)]
+
+    def _meant(self, lane: Lane, line: str, *keys: str | int) -> list[str]:
+        """Return the commands that a script line stands for in a lane, expanding `$variables`.
+
+        A line that is a single variable may expand to any number of commands. `keys` locate the
+        line in the file, for errors.
+        """
+        for word in re.findall(r"\$(\w+)", line):
+            if word not in lane.words:
+                sentence = unknown(f"word of lane {lane.name}", word, lane.words)
+                raise BadInput(sentence, self.file.place(*keys) if keys else None)
+        if re.fullmatch(r"\$\w+", line):
+            meant = lane.words[line[1:]]
+            return meant if isinstance(meant, list) else [meant] * bool(meant)
+        return [re.sub(r"\$(\w+)", lambda m: str(lane.words[m.group(1)]), line)]
+
+    def _chosen(self, name: str) -> Lane:
+        for lane in self.comparison.lane:
+            if name in (lane.name, lane.protocol, lane.protocol.split("/")[-1]):
+                return lane
+        known = [n for lane in self.comparison.lane for n in (lane.name, lane.protocol)]
+        raise BadInput(unknown(f"lane of {self.path.stem}", name, known))
+
+    def _opened(self, lane: Lane) -> Session:
+        try:
+            protocol = catalog.load(lane.protocol, self.path.parent)
+            model = lane.model.over(protocol.model(protocol.setup(lane.setup)))
+            return Session(protocol, lane.setup, model)
+        except BadInput as error:
+            where = self.file.place("lane", self._numbers[lane.name])
+            raise error.at(where) from None
+
+    def _check(self) -> None:
+        """Validate every command and expectation of the script in every lane."""
+        for number, step in enumerate(self.comparison.step):
+            if step.ask and step.ask.answer not in step.ask.choices:
+                where = self.file.place("step", number, "ask", "answer")
+                raise BadInput(f"the answer {step.ask.answer!r} is not one of the choices", where)
+            for name in step.expect:
+                if name not in self._numbers:
+                    where = self.file.place("step", number, "expect", name)
+                    raise BadInput(unknown("lane", name, self._numbers), where)
+            for lane in self.lanes:
+                for i, written in enumerate(step.do):
+                    for line in self._meant(lane, written, "step", number, "do", i):
+                        self._parsed(line, "step", number, "do", i)
+                expected = step.expect.get(lane.name, {})
+                self._known(lane, expected, "step", number, "expect", lane.name)
+        for lane in self.lanes:
+            self._known(lane, lane.end, "lane", self._numbers[lane.name], "end")
+
+    def _parsed(self, line: str, *keys: str | int) -> None:
+        try:
+            parse(line)
+        except BadInput as error:
+            raise error.at(self.file.place(*keys)) from None
+
+    def _known(self, lane: Lane, table: dict[str, Any], *keys: str | int) -> None:
+        session = self.sessions[lane.name]
+        for what, expected in flat(session, table):
+            try:
+                expectations.check(session, what, expected)
+            except BadInput as error:
+                raise error.at(self.file.place(*keys, what)) from None
+
+
+def summarize(session: Session, refused: tuple[str, ...] = ()) -> LaneSummary:
+    """Summarize the current state of a session."""
+    words = session.verdicts()
+    goals = [p.name for p in session.properties if p.kind == "eventually"]
+    outputs = session.state.told
+    return LaneSummary(
+        goals=tuple((name, words[name]) for name in goals if words[name] != "violated"),
+        outputs=tuple(
+            (pid, text(outputs[pid].output).removesuffix("()"))
+            for pid in session.world.rules.pids
+            if pid in outputs
+            and not isinstance(outputs[pid].output, Executed)  # the client reports it
+        ),
+        broken=tuple(name for name, word in words.items() if word == "violated"),
+        refused=refused,
+        partition_status=partition_status(session),
+        labels=Map((p.name, p.label) for p in session.properties),
+    )

@@ -1,0 +1,197 @@
+"""Availability and consistency as the clients of a register see them during a partition.
+
+Both apply to one client or to one side. *Available* means that no client there is waiting for a
+reply. *Consistent* means that all writes, together with the reads made there, are linearizable.
+Reads elsewhere are ignored, which shows on which side a read was stale.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+
+from playground.core import World
+from playground.protocol import Crashed, Event, Input, Pid, registers, services
+from playground.protocol.consistency import registers as kinds
+from playground.protocol.consistency.causality import convergent
+from playground.protocol.consistency.history import UNKNOWN, History, format_value
+from playground.session.session import Session
+from playground.views.view import positional
+
+
+@dataclass(frozen=True)
+class ClientStatus:
+    """The status of one client, or of a whole side (then `asked` is "").
+
+    side        the index of its side, from 0
+    asked       its last request
+    answer      its last reply (for a read, the value); "" while it waits
+    available   None for a client that is down, or a side without requests
+    consistent  None if it has completed no read
+    """
+
+    who: str
+    side: int
+    asked: str
+    answer: str
+    available: bool | None
+    consistent: bool | None
+
+    @property
+    def verdict(self) -> str:
+        """The status in words, such as "available, not consistent"."""
+        known = (("available", self.available), ("consistent", self.consistent))
+        words = [word if holds else f"not {word}" for word, holds in known if holds is not None]
+        return ", ".join(words) or ("down" if self.asked else "not asked")
+
+
+@dataclass(frozen=True)
+class PartitionStatus:
+    """The sides of a partition (one if there is none) and, for a register, their status.
+
+    clients  the status of each client
+    totals   the status of each side
+    agreed   whether the last reads after all writes agree; None if there are too few
+
+    `event_count` is the number of invocations and responses so far.
+    """
+
+    sides: tuple[tuple[Pid, ...], ...]
+    clients: tuple[ClientStatus, ...] = ()
+    totals: tuple[ClientStatus, ...] = ()
+    agreed: bool | None = None
+    event_count: int = 0
+
+    @property
+    def waiting(self) -> tuple[Pid, ...]:
+        """The clients that are waiting for a reply."""
+        return tuple(status.who for status in self.clients if status.available is False)
+
+
+def phases(statuses: Iterable[PartitionStatus]) -> list[tuple[str, ClientStatus]]:
+    """Return a name and the last status for each phase of a partition.
+
+    The phases are the time before it, each of its sides, and the time after it. A phase without any
+    request or reply is omitted.
+    """
+    ends: list[PartitionStatus] = []
+    for now in statuses:
+        if ends and ends[-1].sides == now.sides:
+            ends[-1] = now
+        elif not ends or ends[-1].event_count != now.event_count:
+            ends.append(now)
+    found: list[tuple[str, ClientStatus]] = []
+    for number, end in enumerate(ends):
+        whole = "after" if number else "before" if len(ends) > 1 else "overall"
+        names = [f"side {s.side + 1}" if len(end.sides) > 1 else whole for s in end.totals]
+        found += zip(names, end.totals, strict=True)
+    return found
+
+
+def partition_status(session: Session) -> PartitionStatus:
+    """Return the current partition status of a session."""
+    world = session.world
+    parts = sides(world)
+    sees = {observation for p in session.properties for observation in p.sees}
+    if registers.operations in sees:
+        events, busy = world.told(registers.operations), registers.waiting(world)
+    elif services.operations in sees and (calls := _as_register(world)):
+        events, busy = calls, [client.pid for client in world.up(services.Client) if client.asked]
+    else:
+        return PartitionStatus(parts)
+    history = registers.history_of(events)
+    last = dict(events)
+    asked = {pid: event for pid, event in events if isinstance(event, Input)}
+    clients = [
+        ClientStatus(
+            pid,
+            side,
+            positional(asked[pid]),
+            _answer(last[pid]),
+            _available(last[pid], pid in busy, pid in world.down),
+            consistent(history, {pid}),
+        )
+        for side, part in enumerate(parts)
+        for pid in part
+        if pid in asked
+    ]
+    totals = tuple(_totals(parts, clients, history))
+    return PartitionStatus(parts, tuple(clients), totals, convergent(history).holds, len(events))
+
+
+def _available(last: Event, waits: bool, down: bool) -> bool | None:
+    """Return whether a client is available, or None if it has crashed since its request."""
+    return False if waits else None if down or isinstance(last, Input | Crashed) else True
+
+
+def _as_register(world: World) -> tuple[tuple[Pid, Event], ...]:
+    """Translate a service's operations into register reads and writes; () if it is no register."""
+    if any(client.object != "register" for client in world.all(services.Client)):
+        return ()
+    events: tuple[tuple[Pid, Event], ...] = ()
+    asked: dict[Pid, Input] = {}
+    for pid, event in world.told(services.operations):
+        match event, asked.get(pid):
+            case services.Call("write", value), _:
+                asked[pid] = registers.Write(value)
+                events = (*events, (pid, asked[pid]))
+            case services.Call("read"), _:
+                asked[pid] = registers.Read()
+                events = (*events, (pid, asked[pid]))
+            case services.Returned(), registers.Write(value):
+                events = (*events, (pid, registers.Written(value)))
+            case services.Returned(result), registers.Read():
+                events = (*events, (pid, registers.Returned(result)))
+            case _:
+                return ()
+    return events
+
+
+def _answer(last: Event) -> str:
+    match last:
+        case Input() | Crashed():
+            return ""
+        case registers.Returned(value):
+            return format_value(value)
+    return positional(last)
+
+
+def sides(world: World) -> tuple[tuple[Pid, ...], ...]:
+    """Return the connected components of the network, counting only links that work both ways."""
+    rest = list(world.rules.pids)
+    parts = []
+    while rest:
+        part = {rest[0]}
+        border = [rest[0]]
+        while border:
+            here = border.pop()
+            near = {p for p in rest if p not in part and _linked(world, here, p)}
+            part |= near
+            border += near
+        parts.append(tuple(p for p in rest if p in part))
+        rest = [p for p in rest if p not in part]
+    return tuple(parts)
+
+
+def consistent(history: History, readers: Collection[Pid]) -> bool | None:
+    """Check that all writes and these clients' reads are linearizable; None without any reads."""
+    reads = {op for op in history if kinds.is_read(op)}
+    own = {op for op in reads if op.process in readers and op.result is not UNKNOWN}
+    if not any(op.responded is not None for op in own):
+        return None
+    return kinds.atomic([op for op in history if op in own or op not in reads]).holds
+
+
+def _linked(world: World, a: Pid, b: Pid) -> bool:
+    return (a, b) not in world.cuts and (b, a) not in world.cuts
+
+
+def _totals(
+    parts: tuple[tuple[Pid, ...], ...], clients: list[ClientStatus], history: History
+) -> Iterator[ClientStatus]:
+    for side, part in enumerate(parts):
+        served = [s.available for s in clients if s.side == side and s.available is not None]
+        name = f"side {side + 1} ({' '.join(part)})" if len(parts) > 1 else "everybody"
+        yield ClientStatus(
+            name, side, "", "", all(served) if served else None, consistent(history, part)
+        )

@@ -1,0 +1,297 @@
+"""Challenges: a goal, the allowed faults, and the check whether a run solves them.
+
+The goal is a search command, such as `search agreement crashes=0 forgeries=2`. It defines both the
+solution and the fault budget, and running it finds the par.
+
+A move is an event at a node: a delivery, a timeout, a crash or a recovery. Forging or duplicating a
+message is not a move, but delivering it is. Searches count the same way.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain
+from typing import NamedTuple
+
+from playground.catalog.scenario import Challenge, ScenarioFile
+from playground.core.enabled import next_inputs
+from playground.core.step import Step, perform
+from playground.search.counterexample import follow
+from playground.search.request import BUDGETS, pursue, read, spelled, usual
+from playground.session.long_run import run_in_parts
+from playground.session.playback.conditions import read as read_condition
+from playground.session.playback.playback import Playback
+from playground.session.playback.save import script
+from playground.session.session import Session
+from playground.session.state import State
+from playground.session.transitions import CrashInStep
+from playground.teaching.grading.strategy_forgeries import count_forgeries
+from playground.text.commands import RunCommand
+from playground.text.errors import BadInput
+from playground.text.grammar import parse
+from playground.values import Map, replace
+
+MOVES = ("deliver", "fire", "tick", "crash", "recover", "choose", "ask")
+FREE = ("deliver", "tick", "advance", "choose", "ask", "hold", "release", "heal")
+"""The commands that are always allowed."""
+
+BUDGET = {
+    "crash": "crashes",
+    "recover": "recoveries",
+    "fire": "timers",
+    "drop": "drops",
+    "duplicate": "copies",
+    "replay": "copies",
+    "corrupt": "traitors",
+    "forge": "forgeries",
+    "edit": "forgeries",
+    "clock": "drifts",
+}
+"""The search bound that limits each command."""
+
+ANY_VIOLATION = "a property is violated"
+
+COUNTED = {"reliable links", "no duplication", "crash bound", "crash-stop", "byzantine bound"}
+"""The assumptions that a solution may violate, as long as it stays within the fault budget."""
+
+
+class Grade(NamedTuple):
+    """The grade of a run. `wrong` says why it is not a solution, or is "". A run may have `reached`
+    the goal with faults that are not allowed.
+    """
+
+    moves: int
+    par: int
+    wrong: str = ""
+    reached: bool = False
+
+
+class Task:
+    """A loaded challenge. Raises BadInput if it is invalid."""
+
+    def __init__(self, file: ScenarioFile) -> None:
+        if file.scenario.challenge is None:
+            raise BadInput(f"{file.path.name} is not a challenge: it has no [challenge] table")
+        self.file = file
+        self.challenge: Challenge = file.scenario.challenge
+        begun = _begun(file)
+        self.start = begun.state
+        self._property = begun.protocol.property
+        try:
+            self.request = read(begun, self.challenge.goal)
+            if self.request.verb == "fuzz":
+                raise BadInput("fuzz is not a goal; use search, reach, way or show")
+        except BadInput as error:
+            raise error.at(file.place("challenge", "goal")) from None
+        self.limits = usual(begun, self.request) | self.request.given
+
+    @property
+    def goal(self) -> str:
+        """The goal in words, such as "agreement is violated"."""
+        request = self.request
+        if request.verb != "search":
+            return request.what
+        found = [self._property(name) for name in request.what.split()]
+        ends = {
+            p.name: "can't be reached" if p.kind == "eventually" else "is violated" for p in found
+        }
+        return " or ".join(f"{name} {end}" for name, end in ends.items()) or ANY_VIOLATION
+
+    @property
+    def means(self) -> str:
+        """The allowed faults and their limits, in words."""
+        known = [name for name in BUDGETS if self.limits.get(name, 0) != 0]
+        if not (self.limits["crashes"] or self.start.world.down):
+            known = [name for name in known if name != "recoveries"]
+        return ", ".join(f"{name} {spelled(self.limits[name])}" for name in known) or "nothing"
+
+    def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
+        """Replay lines from the initial state until they reach the goal; the rest is ignored.
+
+        Raises BadInput if they take more than `max_steps` steps after the challenge's own.
+        """
+        session, last = _begun(self.file, script=False), self.start.step + max_steps
+        try:
+            for line in lines:
+                if self._reaches_goal(session, line, last) or session.state.step > last:
+                    break
+        except BadInput as error:
+            return Grade(0, self.challenge.par, f"it can't be replayed: {error.sentence}")
+        if session.state.step > last:
+            raise BadInput(f"over the limit of {max_steps:,} steps (--steps)")
+        return self.judge(session)
+
+    def _reaches_goal(self, session: Session, line: str, last: int) -> bool:
+        """Execute a line. If it reaches the goal, leave the session at the step that did."""
+        command, checked = parse(line), session.state.step
+        parts: Iterable[object]
+        if isinstance(command, RunCommand):
+            steps = min(command.steps, last + 1 - checked)
+            parts = chain(run_in_parts(session, replace(command, steps=steps)), [None])
+        else:
+            parts = [session.do(command)]
+        for _ in parts:
+            if session.state.step > max(checked, self.start.step):
+                reached = self._first_goal_step(session, max(checked, self.start.step))
+                if reached is not None:
+                    session.history.go(max(reached, self.start.step))
+                    return True
+            checked = session.state.step
+        return self.start.step < checked <= last and self._is_stuck(session)
+
+    def judge(self, session: Session) -> Grade:
+        """Grade the run that led to a session's current state."""
+        first, par = self.start.step, self.challenge.par
+        if session.state.step < first or session.history.at(first).world != self.start.world:
+            return Grade(0, par, "it does not start from the challenge's initial state")
+        reached = self._reached(session)
+        if reached is not None and reached <= first:
+            return Grade(0, par, "the goal already holds before the first move", reached=True)
+        done = script(session)[first:reached]
+        moves = sum(map(_is_move, done)) + _crashes_after_all(session, first, first + len(done))
+        asked = {n + 1 for n, line in enumerate(done, start=first) if line.startswith("ask ")}
+        forged = count_forgeries(session.history, first, first + len(done))
+        wrong = next(self._overspent(done, forged), "") or next(self._outside(session, reached), "")
+        if not all(_is_due(session, step) for step in asked):
+            wrong = "additional inputs are not allowed"
+        if self._took_too_long(session, reached):
+            wrong = f"it takes longer than {self.limits['horizon']}"
+        if reached is None:
+            wrong = wrong or f"the goal is not reached: {self.goal}"
+        return Grade(moves, par, wrong, reached is not None)
+
+    def prove(self) -> Grade | None:
+        """Search for a shortest solution and return its grade, or None if the search finds none."""
+        session = _begun(self.file)
+        found = pursue(session, self.request)
+        if found.result.violation is None:
+            return None
+        follow(session, found.actions)
+        return self.judge(session)
+
+    def _reached(self, session: Session) -> int | None:
+        """Return the step that reached the goal, if one did."""
+        reached = self._first_goal_step(session, self.start.step)
+        return session.state.step if reached is None and self._is_stuck(session) else reached
+
+    def _first_goal_step(self, session: Session, since: int) -> int | None:
+        """Return the first step from `since` on whose state meets the challenge's goal, or None.
+
+        Dead ends and livelocks can't be seen in a single state; `_is_stuck` checks those.
+        """
+        states = _states(session, since)
+        if self.request.verb == "way":
+            holds = read_condition(session, self.request.what).holds
+            return next((state.step for state in states if holds(state)), None)
+        names = self._goal_properties(session)
+        if self.request.verb == "reach":
+            return next((state.step for state in states if names <= set(state.goals)), None)
+        return min((b.step for b in session.state.broken if b.property in names), default=None)
+
+    def _is_stuck(self, session: Session) -> bool:
+        """Check whether a liveness property named in the goal is blocked or livelocked."""
+        if self.request.verb != "search":
+            return False
+        liveness = {p.name for p in session.properties if p.kind == "eventually"}
+        names = liveness & self._goal_properties(session)
+        return any(session.verdicts()[name] in ("blocked", "livelock") for name in names)
+
+    def _goal_properties(self, session: Session) -> set[str]:
+        named = {self._property(name).name for name in self.request.what.split()}
+        return named or {p.name for p in session.properties if p.kind != "eventually"}
+
+    def _took_too_long(self, session: Session, reached: int | None) -> bool:
+        """Check whether the run exceeded the time horizon, in models with clocks."""
+        begun = self.start.world.time
+        end = session.history.at(session.state.step if reached is None else reached).world.time
+        horizon = self.limits.get("horizon")
+        if begun is None or end is None or horizon is None:
+            return False
+        return bool(end.now - begun.now > horizon)
+
+    def _overspent(self, lines: Sequence[str], forged: int) -> Iterator[str]:
+        """Yield a reason for each fault that is not allowed or exceeds its limit."""
+        faults = [line for line in lines if line.split()[0] not in FREE]
+        budgets = [_budget(line) for line in faults]
+        used = Counter(budgets) + Counter(forgeries=forged)
+        for line, budget in zip(faults, budgets, strict=True):
+            limit = self.limits.get(budget, 0)
+            if limit == 0:
+                yield f"not allowed: {line}"
+            elif limit is not None and used[budget] > limit:
+                yield f"it uses {used[budget]} {budget}, and the limit is {limit}"
+        if forged > (limit := self.limits["forgeries"] or 0):
+            yield f"its strategies forge {forged} of their messages, and the limit is {limit}"
+
+    def _outside(self, session: Session, reached: int | None) -> Iterator[str]:
+        """Yield an error for each step that the rules of a challenge forbid.
+
+        A solution may take only steps that the search could take. For example, it may not end a
+        round before its messages arrive, and if there are Byzantine nodes, only they may forge.
+        """
+        traitors = self.limits["traitors"] or self.start.world.corrupt
+        allowed = COUNTED if traitors else COUNTED | {"auth"}
+        last = session.state.step if reached is None else reached
+        for left in session.state.outside:
+            if self.start.step < left.step <= last and left.breach.assumption not in allowed:
+                yield f"step {left.step} is outside the model: {left.breach.what}"
+
+
+def _begun(file: ScenarioFile, script: bool = True) -> Session:
+    """Return a new session of the challenge, after its script or before it."""
+    playback = Playback(file, again=False)
+    for _ in playback.play(None if script else 0):
+        pass
+    return playback.session
+
+
+def _states(session: Session, since: int) -> Iterator[State]:
+    yield session.history.at(since)
+    for _, result in session.history.walk(since + 1, session.state.step):
+        yield result.state
+
+
+def _budget(line: str) -> str:
+    """Return the name of the fault budget that a command counts against, or "".
+
+    Replaying a message to a different receiver counts as a forgery.
+    """
+    verb = line.split()[0]
+    return "forgeries" if verb == "replay" and " to=" in line else BUDGET.get(verb, "")
+
+
+def _is_move(line: str) -> bool:
+    """Check whether a command counts towards the length of a solution.
+
+    A crash in the middle of a step does not count separately from that step.
+    """
+    return line.split()[0] in MOVES and not (line.startswith("crash") and " after=" in line)
+
+
+def _crashes_after_all(session: Session, first: int, last: int) -> int:
+    """Count the mid-step crashes after step `first` that let the handler perform all its effects.
+
+    Such a crash equals an ordinary crash after the step, so it counts as a separate move.
+    """
+    history, count = session.history, 0
+    for step, result in history.walk(first + 1, last):
+        again = isinstance(history.action(step), CrashInStep)
+        before = history.at(step - 2 if again else step - 1).world
+        interrupted = again or any(
+            each.pid in before.crash_points for each in result.step.node_steps
+        )
+        if interrupted and result.action is not None:
+            whole = perform(replace(before, crash_points=Map()), result.action)
+            count += _effects(whole) == _effects(result.step)
+    return count
+
+
+def _effects(step: Step) -> int:
+    return sum(1 for each in step.node_steps for _ in each.effects)
+
+
+def _is_due(session: Session, step: int) -> bool:
+    """Check whether a step submits the next input in a client's sequence from the challenge."""
+    return session.history.action(step) in next_inputs(session.history.at(step - 1).world)

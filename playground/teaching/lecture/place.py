@@ -1,0 +1,130 @@
+"""The current position of a lecture, stored in a file that other terminals follow."""
+
+from __future__ import annotations
+
+import json
+import os
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import NamedTuple
+
+import msgspec
+
+from playground.folders import data_folder
+from playground.session.journal.last_session import alive
+from playground.session.journal.locks import try_lock
+
+HOURS = 4
+"""The length of a break, in hours, after which a lecture restarts its clock."""
+
+_locks: dict[Path, int] = {}
+"""The lock files that this process holds as a lecturer, until it exits."""
+
+
+class Look(NamedTuple):
+    """The lecturer's display settings, which followers mirror.  They never include the notes.
+
+    alone     the pane that fills the screen, or ""
+    nodes     whether the nodes are shown; None leaves it to the layout
+    pictures  the same for the pictures of a comparison
+    selected  the key of the highlighted message, while the lecturer is choosing one
+    running   the speed of the protocol, while it runs by itself
+    """
+
+    blank: bool = False
+    large: bool = True
+    alone: str = ""
+    nodes: bool | None = None
+    pictures: bool | None = None
+    selected: int | None = None
+    running: str = ""
+
+
+class LecturePlace(NamedTuple):
+    """A position in a lecture, with everything needed to mirror its screen.
+
+    script    the file that is played; "" for a page of a course, and for a run without a script
+    step      the script step, counted from 1; 0 before the first
+    course    the course file, or ""; `part` is counted from 0
+    told      whether the answer has been shown
+    detour    the commands that a comparison has run since that step; "" is a step of the script
+    diverged  whether a single run has left the script
+    journal   the journal of a single run; its first `size` bytes lead to this position
+    since     the step after which changes are marked
+    votes     pairs of a choice and its count
+    paused    whether the lecturer has switched to another screen
+    """
+
+    script: str
+    step: int = 0
+    course: str = ""
+    part: int = 0
+    told: bool = False
+    detour: tuple[str, ...] = ()
+    diverged: bool = False
+    journal: str = ""
+    size: int = 0
+    since: int = 0
+    votes: tuple[tuple[int, int], ...] = ()
+    look: Look = Look()
+    paused: bool = False
+
+
+def file() -> Path:
+    return data_folder() / "lecture.json"
+
+
+def publish(here: LecturePlace) -> None:
+    """Publish the position of this process's lecture, ignoring disk errors."""
+    path, now = file(), time.time()
+    before, began = _last() or (None, now)
+    if before is None or (before.course or before.script) != (here.course or here.script):
+        began = now
+    with suppress(OSError):
+        if now - path.stat().st_mtime > HOURS * 3600:
+            began = now
+    with suppress(OSError):
+        if here != before or began == now:
+            draft = path.with_suffix(".new")
+            path.parent.mkdir(parents=True, exist_ok=True)
+            draft.write_text(json.dumps({**here._asdict(), "began": began}), encoding="utf-8")
+            draft.replace(path)
+        _hold(_lock_file())
+
+
+def pause() -> None:
+    """Notify the followers of this process's lecture, if any, that it is paused."""
+    if _lock_file() in _locks and (last := _last()):
+        publish(last[0]._replace(paused=True))
+
+
+def read() -> tuple[LecturePlace, float] | None:
+    """Return the lecture's position and start time, or None if its app has exited."""
+    return _last() if alive(_lock_file()) else None
+
+
+def _last() -> tuple[LecturePlace, float] | None:
+    try:
+        fields = LecturePlace._field_defaults | json.loads(file().read_text(encoding="utf-8"))
+        place = msgspec.convert([fields[name] for name in LecturePlace._fields], LecturePlace)
+        return place, float(fields["began"])
+    except (OSError, ValueError, KeyError, TypeError, msgspec.ValidationError):
+        return None
+
+
+def _lock_file() -> Path:
+    return file().with_suffix(".lock")
+
+
+def _hold(path: Path) -> None:
+    """Lock the file to signal that the lecture is running. The lock ends with the process."""
+    if path in _locks:
+        return
+    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT, 0o600)
+    for _ in range(5):  # a follower takes the lock for an instant whenever it looks
+        if try_lock(descriptor):
+            _locks[path] = descriptor
+            return
+        time.sleep(0.001)
+    os.close(descriptor)

@@ -1,0 +1,92 @@
+"""The form for a search: its target and its bounds."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from playground.protocol import Map
+from playground.search.request import (
+    BOUNDS,
+    SearchRequest,
+    Verb,
+    goals,
+    limit,
+    read,
+    spelled,
+    usual,
+)
+from playground.session.playback.conditions import examples
+from playground.session.playback.conditions import read as read_condition
+from playground.session.session import Session
+from playground.text.property_names import full_title
+from playground.text.styled_text import Line, line, prose, visible
+from playground.tui.forms.form import Form, FormField, Values, choice, free
+
+ANY = "any"
+"""The choice that checks every property."""
+
+KINDS: dict[str, Verb] = {
+    "a violation": "search",
+    "a dead end": "search",
+    "a path to a goal": "reach",
+    "a path to a condition": "way",
+    "a showpiece": "show",
+    "a bug, by fuzzing": "fuzz",
+}
+
+
+def search_form(session: Session, values: Values) -> Form:
+    """Build the search form. Its fields depend on the target, and its command names only the bounds
+    that differ from the defaults.
+    """
+    offered = [kind for kind in KINDS if kind == "a path to a condition" or _names(session, kind)]
+    kind = choice("kind", "look for", offered, values, steers=True)
+    verb = KINDS[kind.value]
+    what = _what(session, kind.value, values)
+    shown = what.value if verb in ("reach", "show") else ""
+    bounds = usual(session, SearchRequest(verb, shown))
+    limits = [_limit(name, spelled(bounds[name]), values) for name in BOUNDS if name in bounds]
+
+    def spell(v: Values) -> str:
+        target = v.get("what", what.value).strip()
+        limits = {n: limit(n, v.get(f"limit.{n}", spelled(b))) for n, b in bounds.items()}
+        given = Map((n, b) for n, b in limits.items() if b != bounds[n])
+        aim = SearchRequest(verb, "" if target == ANY else target, given)
+        return str(read(session, str(aim)))
+
+    return Form("search from here", (kind, what, *limits), spell)
+
+
+def search_preview(session: Session, _: Form, values: Values) -> list[Line]:
+    """Describe the chosen property, since its fixed name may not be the one in the literature."""
+    return [
+        line((f"{visible(full_title(p.name, p.label))}  ", "strong"), *prose(p.doc))
+        for p in session.properties
+        if p.name == values.get("what") and KINDS[values["kind"]] not in ("show", "way")
+    ]
+
+
+def _names(session: Session, kind: str) -> list[str]:
+    match kind:
+        case "a violation":
+            return [ANY, *(p.name for p in session.properties if p.kind != "eventually")]
+        case "a bug, by fuzzing":
+            return [ANY, *(p.name for p in session.properties)]
+        case "a showpiece":
+            return list(session.protocol.showpieces)
+    return goals(session)
+
+
+def _what(session: Session, kind: str, values: Values) -> FormField:
+    if kind == "a path to a condition":
+        first = f"{session.world.rules.pids[0]} down"
+        value = values.get("what", first)
+        known = [n for k in KINDS if k != kind for n in _names(session, k)]
+        return free("what", "condition", first if value in known else value,
+                    examples(session), partial(read_condition, session))  # fmt: skip
+    return choice("what", "which", _names(session, kind), values, steers=kind == "a showpiece")
+
+
+def _limit(name: str, usual: str, values: Values) -> FormField:
+    value = values.get(f"limit.{name}", usual)
+    return free(f"limit.{name}", name, value, BOUNDS[name], partial(limit, name))

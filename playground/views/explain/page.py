@@ -1,0 +1,354 @@
+"""Collects the data for a protocol's page. `page_text` renders it as Markdown."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import MISSING, asdict, dataclass
+from textwrap import dedent
+from typing import Any, Literal, get_args, get_origin, get_type_hints
+
+from playground.catalog import scenarios
+from playground.catalog.catalog import ProtocolFile
+from playground.catalog.searched import searched
+from playground.protocol import Event, Input, Message, Model, Output, Role, Timer
+from playground.protocol.model import Assumption
+from playground.session.session import Session
+from playground.session.simulate import Plan, run
+from playground.text.errors import BadInput
+from playground.text.native import native
+from playground.text.notation import fields_of, name_of, snake
+from playground.values import text
+
+
+@dataclass(frozen=True)
+class EventPage:
+    """A message, timer, input or output. `fields` maps names to descriptions of their types."""
+
+    name: str
+    what: str
+    label: str
+    doc: str
+    fields: dict[str, str]
+    sent_by: list[str]
+    handled_by: list[str]
+
+
+@dataclass(frozen=True)
+class FieldPage:
+    name: str
+    type: str
+    kind: Literal["constant", "stable", "volatile"]
+    default: str | None
+
+
+@dataclass(frozen=True)
+class HandlerPage:
+    event: str
+    name: str
+    doc: str
+    code: str
+
+
+@dataclass(frozen=True)
+class RolePage:
+    name: str
+    doc: str
+    fields: list[FieldPage]
+    handlers: list[HandlerPage]
+    code: str
+
+
+@dataclass(frozen=True)
+class PropertyPage:
+    name: str
+    ids: list[str]
+    kind: str
+    doc: str
+    needs: list[Assumption]
+    label: str
+
+
+@dataclass(frozen=True)
+class Parameter:
+    name: str
+    type: str
+    default: str
+
+
+@dataclass(frozen=True)
+class Cost:
+    """The cost of the default workload in a fair run with one set-up."""
+
+    setup: str
+    messages: int
+    delays: int | None
+    stable_writes: int
+
+
+@dataclass(frozen=True)
+class ProtocolPage:
+    name: str
+    title: str
+    doc: str
+    model: Model
+    events: list[EventPage]
+    roles: list[RolePage]
+    properties: list[PropertyPage]
+    setup: list[Parameter]
+    setup_doc: str
+    costs: list[Cost]
+    searched: dict[str, Any] | None
+    bugs: list[dict[str, Any]]
+    strategies: list[dict[str, Any]]
+    measures: dict[str, str]
+    showpieces: list[dict[str, Any]]
+    scenarios: dict[str, str]
+    source: str
+
+    def report(self) -> dict[str, Any]:
+        """Return the page as a JSON object."""
+        model = {name: native(value) for name, value in vars(self.model).items()}
+        among = self.model.among and self.model.among.__name__
+        return {**asdict(self), "model": {**model, "among": among}}
+
+
+def page(protocol: ProtocolFile) -> ProtocolPage:
+    """Build a protocol's page. Raises BadInput if the protocol can't be set up."""
+    session = Session(protocol)
+    module = protocol.module
+    roles = [r for r in protocol.roles if _belongs_on_page(r, module.__name__)]
+    senders = {role: _sends(role) for role in roles}
+    return ProtocolPage(
+        name=protocol.name,
+        title=protocol.title,
+        doc=protocol.doc,
+        model=session.world.rules.model,
+        events=[_kind(e, senders) for e in _in_order(protocol)],
+        roles=[_role(protocol, role) for role in roles],
+        properties=[
+            PropertyPage(p.name, list(p.ids), p.kind, p.doc, sorted(p.needs), p.label)
+            for p in protocol.properties
+        ],
+        setup=_parameters(protocol),
+        setup_doc=inspect.cleandoc(module.setup.__doc__ or ""),
+        costs=list(_costs(protocol)),
+        searched=_searched(protocol.name),
+        bugs=[
+            {"name": b.name, "role": b.role.__mro__[1].__name__, "breaks": list(b.breaks)}
+            | {"doc": b.doc, "search": b.command(protocol.name, b.breaks[0])}
+            for b in protocol.bugs.values()
+        ],
+        strategies=list(_strategies(protocol, roles)),
+        measures={m.name: m.doc for m in protocol.measures.values()},
+        showpieces=[
+            {"name": s.name, "doc": s.doc, "leaves": list(s.leaves)}
+            for s in protocol.showpieces.values()
+        ],
+        scenarios=_scenarios(protocol.name),
+        source=str(module.__file__),
+    )
+
+
+def _searched(name: str) -> dict[str, Any] | None:
+    """Return the recorded search that found no violation in this protocol, or None."""
+    covered = searched().get(name)
+    if covered is None:
+        return None
+    return {"search": f"playground search {name} {covered.options}", "states": covered.states}
+
+
+def _belongs_on_page(role: type[Role], module: str) -> bool:
+    """Check whether a role belongs on this page: it is defined in the protocol's file, or in a
+    shared module (named with a leading underscore) that has no page of its own.
+    """
+    return role.__module__ == module or role.__module__.rpartition(".")[2].startswith("_")
+
+
+def _strategies(protocol: ProtocolFile, roles: list[type[Role]]) -> Iterator[dict[str, Any]]:
+    """Yield each role's Byzantine strategies, except "silent", which every role has."""
+    for role in roles:
+        for name, strategy in protocol.strategies(role).items():
+            if name != "silent" and strategy.__mro__[1] is role:
+                doc = inspect.cleandoc(strategy.__doc__ or "")
+                yield {"name": name, "role": role.__name__, "doc": doc}
+
+
+def _in_order(protocol: ProtocolFile) -> list[type[Event]]:
+    """Return the events in the file's order, followed by those that it uses without naming them."""
+    named = list(vars(protocol.module).values())
+    handled = {e for role in protocol.roles for e in role.handlers}
+    vocabulary = Event.__module__  # the base classes, unless a role handles one
+    events = [e for e in protocol.events.values() if e.__module__ != vocabulary or e in handled]
+    return sorted(events, key=lambda e: named.index(e) if e in named else len(named))
+
+
+def _kind(event: type[Event], senders: Mapping[type[Role], set[str]]) -> EventPage:
+    bases = (Message, Timer, Input, Output)
+    what = next((b.__name__ for b in bases if issubclass(event, b)), event.__name__)
+    return EventPage(
+        name=event.__name__,
+        what=what.lower(),
+        label="" if event.label == event.__name__ else event.label,
+        doc=_own_doc(event),
+        fields={name: name_of(kind) for name, kind in fields_of(event).items()},
+        sent_by=[r.__name__ for r, names in senders.items() if event.__name__ in names],
+        handled_by=[r.__name__ for r in senders if _handles_itself(r, event, senders)],
+    )
+
+
+def _handles_itself(role: type[Role], event: type[Event], shown: Collection[type[Role]]) -> bool:
+    """Check whether a role handles an event, unless it inherits the handler from a role on the
+    page.
+    """
+    name = role.handlers.get(event)
+    return name is not None and not any(
+        name in vars(base) and base in shown for base in role.__mro__[1:]
+    )
+
+
+def _own_doc(cls: type) -> str:
+    """Return a class's own docstring, ignoring the signature that dataclasses generate."""
+    doc = inspect.cleandoc(vars(cls).get("__doc__") or "")
+    return "" if doc.startswith(f"{cls.__name__}(") else doc
+
+
+def _sends(role: type[Role]) -> set[str]:
+    """Return the names that a role's code calls. Constructing a message counts as sending it."""
+    tree = ast.parse(dedent(inspect.getsource(role)))
+    called = [node.func for node in ast.walk(tree) if isinstance(node, ast.Call)]
+    plain = {f.id for f in called if isinstance(f, ast.Name)}
+    return plain | {f.attr for f in called if isinstance(f, ast.Attribute)}
+
+
+def _role(protocol: ProtocolFile, role: type[Role]) -> RolePage:
+    own = {e: name for e, name in role.handlers.items() if name in vars(role)}
+    return RolePage(
+        name=role.__name__,
+        doc=_own_doc(role),
+        fields=list(_fields(role)),
+        handlers=[
+            HandlerPage(e.__name__, name, _doc_of(role, name), protocol.source(role, e))
+            for e, name in own.items()
+        ],
+        code=dedent(inspect.getsource(role)).rstrip(),
+    )
+
+
+def _doc_of(role: type[Role], name: str) -> str:
+    return inspect.cleandoc(getattr(role, name).__doc__ or "")
+
+
+def _fields(role: type[Role]) -> Iterator[FieldPage]:
+    defaults = role.__dataclass_fields__
+    for name, kind in fields_of(role).items():
+        if name == "pid":
+            continue
+        if name in role.variables():
+            memory: Literal["stable", "volatile"]
+            memory = "stable" if name in role.stable_fields else "volatile"
+            default = defaults[name].default  # missing if setup() gives it, or it is computed
+            first = None if default is MISSING else text(default)
+            yield FieldPage(name, name_of(kind), memory, first)
+        else:
+            yield FieldPage(name, name_of(kind), "constant", None)
+
+
+def _parameters(protocol: ProtocolFile) -> list[Parameter]:
+    hints = get_type_hints(protocol.module.setup, include_extras=True)
+    return [
+        Parameter(name, name_of(hints[name]), text(p.default))
+        for name, p in protocol.parameters.items()
+    ]
+
+
+def _costs(protocol: ProtocolFile) -> Iterator[Cost]:
+    """Yield the default set-up's cost, then that of each one-parameter change that alters it."""
+    base = _cost(protocol, {})
+    yield base
+    for name, values in _variations(protocol):
+        for value in values:
+            try:
+                cost = _cost(protocol, {name: value})
+            except BadInput:  # the parameters may depend on each other
+                continue
+            if _numbers(cost) != _numbers(base):
+                yield cost
+
+
+def _numbers(cost: Cost) -> tuple[int | None, ...]:
+    return cost.messages, cost.delays, cost.stable_writes
+
+
+def _cost(protocol: ProtocolFile, setup: Mapping[str, Any]) -> Cost:
+    cost = run(Plan(protocol, setup)).cost
+    name = ", ".join(f"{k}={text(v)}" for k, v in setup.items()) or "by default"
+    return Cost(name, cost["total"], cost["delays"], cost["stable_writes"])
+
+
+def _variations(protocol: ProtocolFile) -> Iterator[tuple[str, list[Any]]]:
+    hints = get_type_hints(protocol.module.setup)
+    for name, p in protocol.parameters.items():
+        kind, default = hints[name], p.default
+        if isinstance(default, bool):
+            yield name, [not default]
+        elif isinstance(default, int) and default > 0:
+            yield name, [default + 1, default + 2]
+        elif get_origin(kind) is Literal:
+            yield name, [value for value in get_args(kind) if value != default]
+
+
+def _scenarios(name: str) -> dict[str, str]:
+    """Return the titles of this protocol's scenarios, by name."""
+    of = re.compile(rf"""^protocol\s*=\s*["']{re.escape(name)}["']""", re.MULTILINE)
+    return {
+        lesson: scenarios.title(path)
+        for lesson, path in scenarios.files().items()
+        if scenarios.has(of, path)
+    }
+
+
+def model_sentences(model: Model) -> list[str]:
+    """Describe a model's assumptions in sentences."""
+    faults = [word for word in ("lossy", "duplicating") if word in model.links]
+    links = " and ".join(faults) if faults else "reliable"
+    order = "keep their order (FIFO)" if model.fifo else "arrive in any order"
+    node = "node" if model.among is None else snake(model.among.__name__).replace("_", " ")
+    nodes = f"1 {node} is" if model.crashes == 1 else f"{model.crashes} {node}s are"
+    back = "may recover with their stable storage" if model.recovery else "never recover"
+    byzantine = f"1 {node} is" if model.byzantine == 1 else f"{model.byzantine} {node}s are"
+    others = ", and any number of other nodes" if model.among else ""
+    else_down = "A crashed node counts as Byzantine." if model.byzantine else ""
+    sentences = [
+        _TIMING[model.timing],
+        f"Links are {links}; messages {order}.",
+        f"At most {nodes} down at a time{others}; crashed nodes {back}."
+        if model.crashes
+        else else_down or "No node crashes.",
+        f"At most {byzantine} Byzantine{others}." if model.byzantine else "No node is Byzantine.",
+        _AUTH[model.auth],
+    ]
+    if model.capacity:
+        sentences.append(f"A link holds at most {model.capacity} of each message kind.")
+    if model.timing == "timed":
+        delay = "any time" if model.delay is None else f"at most {text(model.delay)}"
+        sentences.append(f"A message takes {delay}; clocks drift by at most {text(model.drift)}.")
+    if model.provides:
+        provided = ", ".join(model.provides)
+        sentences.append(f"A transport provides these guarantees to the layers above: {provided}.")
+    return sentences
+
+
+_TIMING = {
+    "async": "Asynchronous: a message or a step may take arbitrarily long.",
+    "rounds": "Synchronous, in rounds: a message arrives in the round in which it is sent.",
+    "timed": "Each node has a clock.",
+}
+_AUTH = {
+    "none": "A sender may impersonate another node.",
+    "channel": "Channels are authenticated: a receiver knows the sender of each message.",
+    "mac": "Messages carry authentication codes.",
+    "sig": "Messages are signed.",
+}

@@ -1,0 +1,218 @@
+"""Tests that a search on a cluster gives the same result as on one machine."""
+
+from __future__ import annotations
+
+import os
+import signal
+import socket
+import sys
+import time
+from dataclasses import replace
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+import psutil
+import pytest
+
+from playground.model_checker.cluster.connection import connect
+from playground.model_checker.errors import Stopped
+from playground.model_checker.result import Result
+from playground.protocol import Instant, System, Verdict, always, between
+from playground.search import Bounds, Faults, Progress, SearchError, search
+from playground.search.find import find_violation
+from playground.search.options import SearchOptions
+from protocols.leases import lease_service
+from protocols.registers import abd_atomic
+from protocols.synchronous import flood_set
+from tests.helpers import session
+from tests.model_checker.models import Proposer, agreement, paxos
+
+ROOT = Path(__file__).parents[2]
+ANY = Faults()  # any timer may fire at any time
+
+
+@between()
+def faithful(before: System, after: System) -> Verdict:
+    """A proposer that has reached phase 2 never starts again."""
+    pairs = zip(before.all(Proposer), after.all(Proposer), strict=True)
+    return all(new.phase >= 2 for old, new in pairs if old.phase == 2)
+
+
+@always()
+def cautious(system: System) -> Verdict:
+    """Raise an exception as soon as a proposer succeeds."""
+    if any(p.phase == 3 for p in system.all(Proposer)):
+        raise ValueError("somebody has")
+    return True
+
+
+def facts(result: Result) -> dict[str, Any]:
+    """Return the parts of a result that depend neither on speed nor on the machine."""
+    behaviour = result.behaviour
+    assert behaviour is not None
+    return {
+        "outcome": result.outcome,
+        "stopped": result.stopped,
+        "states": result.states,
+        "transitions": result.transitions,
+        "depth": result.depth,
+        "frontier": result.frontier,
+        "calls": result.calls,
+        "never_reached": result.never_reached,
+        "unseen": result.unseen,
+        "effective": behaviour.effective,
+    }
+
+
+def test_properties_with_the_same_observations_share_a_search(cluster: str) -> None:
+    here = search(paxos(), [agreement], ANY)
+    there = search(paxos(), [agreement], ANY, cluster=cluster)
+    assert there.complete and there.workers == 1
+    assert facts(there) == facts(here)
+
+
+@pytest.mark.parametrize(
+    ("module", "faults", "setup", "depth"),
+    [
+        (flood_set, Faults(crashes=1, crash_points=9), {}, 9),
+        (lease_service, Faults(until=Instant(12), crashes=1, duplicates=1), {}, 8),
+        (abd_atomic, Faults(timers=0), {}, None),  # its properties judge histories
+    ],
+    ids=["rounds", "time", "history"],
+)
+def test_every_part_of_a_world_reaches_the_workers(
+    cluster: str, module: ModuleType, faults: Faults, setup: dict[str, Any], depth: int | None
+) -> None:
+    here, there = (
+        search(module, faults=faults, setup=setup, bounds=Bounds(depth=depth), cluster=at)
+        for at in ("", cluster)
+    )
+    assert there.outcome == here.outcome
+    assert set(there.never_reached) == set(here.never_reached)
+    assert there.behaviour and here.behaviour
+    assert there.behaviour.effective == here.behaviour.effective
+
+
+def test_each_choice_of_traitors_is_a_search_of_its_own(cluster: str) -> None:
+    quarry = SearchOptions(corrupt=1, forgeries=1)
+    here, there = (
+        find_violation(session("synchronous/sm"), replace(quarry, cluster=at))
+        for at in ("", cluster)
+    )
+    assert (there.result.outcome, there.result.states) == (here.result.outcome, here.result.states)
+    assert there.never_taken() == here.never_taken() and there.never_run() == here.never_run()
+
+
+def test_the_stubborn_leader_is_found_after_18_steps_on_a_cluster(cluster: str) -> None:
+    result = search(paxos(bug=True), [agreement], ANY, cluster=cluster)
+    broken = result.violation
+    assert broken is not None and broken.minimal == "shortest"
+    assert broken.property is agreement and len(broken.trace) == 18
+
+
+def test_a_property_that_raises_is_named(cluster: str) -> None:
+    with pytest.raises(SearchError, match="the property cautious raised ValueError: somebody has"):
+        search(paxos(), [cautious], ANY, cluster=cluster)
+
+
+def test_walks_match_those_on_one_machine(cluster: str) -> None:
+    here, there = (
+        search(paxos(), [agreement], ANY, walks=1_000, seed=7, cluster=at) for at in ("", cluster)
+    )
+    assert there.workers == 2 and here.transitions > 10_000
+    assert facts(there) == facts(here)
+
+
+def test_the_lowest_numbered_walk_reports_its_violation(cluster: str) -> None:
+    here, there = (
+        search(paxos(bug=True), [agreement], ANY, walks=5_000, seed=2, cluster=at)
+        for at in ("", cluster)
+    )
+    assert there.violation is not None and there.violation == here.violation
+
+
+@pytest.mark.slow
+def test_a_worker_that_is_killed_costs_work_and_not_the_result(
+    local_cluster: Any, cluster: str
+) -> None:
+    victims = [worker.pid for worker in local_cluster.workers.values()]
+
+    def hear(progress: Progress) -> None:
+        if progress.states >= 2_000 and len(victims) == 2:
+            os.kill(victims.pop(), signal.SIGKILL)
+
+    there = search(paxos(), [agreement], ANY, walks=2_000, cluster=cluster, progress=hear)
+    assert len(victims) == 1
+    assert facts(there) == facts(search(paxos(), [agreement], ANY, walks=2_000))
+
+
+@pytest.mark.parametrize(
+    ("bounds", "stopped"),
+    [
+        (Bounds(depth=9), "depth"),
+        (Bounds(seconds=0.5), "seconds"),
+    ],
+)
+def test_every_bound_ends_a_distributed_search(cluster: str, bounds: Bounds, stopped: str) -> None:
+    result = search(paxos(K=2), [agreement], ANY, bounds, cluster=cluster)
+    assert (result.outcome, result.stopped) == ("bounded", stopped)
+    assert result.frontier > 0
+
+
+def test_a_progress_callback_may_stop_a_distributed_search(cluster: str) -> None:
+    def hear(progress: Progress) -> None:
+        if progress.states > 1_000:
+            raise Stopped
+
+    result = search(paxos(K=3), (), ANY, progress=hear, cluster=cluster)
+    assert (result.outcome, result.stopped) == ("bounded", "interrupt")
+    assert result.states > 1_000
+    began = time.monotonic()
+    assert search(paxos(), (), ANY, cluster=cluster).complete  # nobody is at the old one any more
+    assert time.monotonic() - began < 30
+
+
+def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> None:
+    nameless = replace(agreement, name="nameless")
+    with pytest.raises(SearchError, match="give it a name at the top of a module"):
+        search(paxos(), [nameless], ANY, cluster=cluster)
+
+
+@pytest.mark.parametrize(
+    ("address", "how", "sentence"),
+    [
+        ("nowhere", {}, "'nowhere' is not the address of a cluster; one looks like tcp://"),
+        ("{closed}", {}, "no Dask scheduler answers at {closed}; start one with"),
+        ("{closed}", {"symmetry": "Acceptor"}, "leave out the symmetry"),
+        ("{closed}", {"fast": True}, "leave out either fast or the cluster"),
+    ],
+)
+def test_an_invalid_address_gives_a_one_sentence_error(
+    address: str, how: dict[str, Any], sentence: str
+) -> None:
+    with socket.socket() as reserved:  # bound but not listening, so it refuses connections
+        reserved.bind(("127.0.0.1", 0))
+        closed = f"127.0.0.1:{reserved.getsockname()[1]}"
+        with pytest.raises(SearchError, match=sentence.format(closed=closed)):
+            search(paxos(), [agreement], ANY, cluster=address.format(closed=closed), **how)
+
+
+def test_without_dask_the_extra_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setitem(sys.modules, "distributed", None)
+    with pytest.raises(SearchError, match=r"pip install 'protocol-playground\[cluster\]'"):
+        search(paxos(), [agreement], ANY, cluster="127.0.0.1:8786")
+
+
+@pytest.mark.slow
+def test_a_local_cluster_listens_on_the_loopback_only():
+    pytest.importorskip("distributed")
+
+    def listening():
+        own = psutil.Process()
+        sockets = (s for p in (own, *own.children(recursive=True)) for s in p.net_connections())
+        return {s.laddr for s in sockets if s.status == psutil.CONN_LISTEN}
+
+    before = listening()
+    with connect("local"):
+        assert {address.ip for address in listening() - before} == {"127.0.0.1"}

@@ -1,0 +1,127 @@
+"""Tests that a complete search omits no run by mistake."""
+
+from __future__ import annotations
+
+import pytest
+
+from playground.core import Crash, World, begin
+from playground.model_checker.exhaustive import breadth_first
+from playground.protocol import (
+    Input,
+    Map,
+    Message,
+    Pid,
+    Property,
+    Role,
+    Timer,
+    layers,
+    stable,
+    upon,
+)
+from playground.search import Faults, search
+
+
+class Order(Message):
+    pass
+
+
+class Done(Message):
+    pass
+
+
+class Pause(Timer):
+    pass
+
+
+class Client(Role):
+    shop: Pid
+
+    def start(self) -> None:
+        self.send(Order(), to=self.shop)
+
+
+class Shop(Role):
+    """Writes an intent to disk, and clears it at the end of the step."""
+
+    client: Pid
+    begun: bool = stable(False)
+    again: bool = stable(False)
+
+    @upon(Order)
+    def deliver(self, src: Pid) -> None:
+        self.begun = True
+        self.send(Done(), to=self.client)
+        self.begun = False
+
+    def recover(self) -> None:
+        self.again = self.begun
+
+
+class SilentShop(Shop):
+    """Takes a step that has no net effect, although its intermediate states differ."""
+
+    @upon(Order)
+    def deliver(self, src: Pid) -> None:
+        self.begun = True
+        self.set_timer(Pause())
+        self.begun = False
+        self.cancel_timer(Pause())
+
+
+class Open(Input):
+    which: int
+
+
+class Part(Role):
+    @upon(Open)
+    def open(self, which: int) -> None:
+        pass
+
+
+class Whole(Role):
+    part: Role
+    parts: Map[int, Role] = layers(lambda self, which: self.part)
+
+    @upon(Open)
+    def open(self, which: int) -> None:
+        self.request("parts", which, Open(which))
+
+
+def never(check: object) -> Property:
+    return Property("never", "always", lambda system: not check(system))  # type: ignore[operator]
+
+
+again = never(lambda system: any(shop.again for shop in system.all(Shop)))
+begun = never(lambda system: any(shop.begun for shop in system.all(Shop)))
+nothing = never(lambda system: False)
+
+
+@pytest.fixture(params=[0, breadth_first.MANY], ids=["with a proof", "without one"], autouse=True)
+def many(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(breadth_first, "MANY", request.param)
+
+
+def shop(kind: type[Shop] = Shop) -> World:
+    return begin([Client("client", "shop"), kind("shop", "client")])
+
+
+@pytest.mark.parametrize("kind", [Shop, SilentShop])
+def test_a_crash_preserves_a_write_that_the_full_step_would_undo(kind: type[Shop]) -> None:
+    faults = Faults(crashes=1, recoveries=1, crash_points=9)
+    assert search(shop(kind), [again], faults).violation
+
+
+def test_a_requested_crash_may_occur_in_the_middle_of_a_step() -> None:
+    assert search(shop(), [begun], Faults(crashes=1, extra=(Crash("shop", 1),))).violation
+
+
+def test_two_properties_may_have_the_same_name() -> None:
+    faults = Faults(crashes=1, crash_points=9)
+    for properties in ([begun, nothing], [nothing, begun]):
+        assert search(shop(), properties, faults).violation
+
+
+def test_a_property_may_count_layers_without_reading_their_fields() -> None:
+    start = begin([Whole("p", Part("p"))])
+    two = never(lambda system: len(system.all(Part)) == 2)
+    assert search(start, [two], asks=[("p", Open(1)), ("p", Open(2))]).violation

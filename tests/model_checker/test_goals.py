@@ -1,0 +1,251 @@
+"""Tests of goals: dead ends, livelocks and valence."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from playground.core import World, step
+from playground.core.ranks import canonical
+from playground.model_checker.faults import Faults
+from playground.model_checker.liveness.goals import dead_end, liveness_violation
+from playground.model_checker.liveness.livelock import livelock
+from playground.model_checker.result import Bounds
+from playground.model_checker.valency import valency
+from playground.protocol import Instant, System, Verdict, eventually
+from playground.search.find import find_violation, path_to, valence
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
+from playground.session.session import Session
+from tests.helpers import played, session
+from tests.model_checker.models import Proposer, paxos
+
+QUICK = Bounds(seconds=3)
+
+
+@eventually()
+def success(system: System) -> Verdict:
+    """Some proposer succeeds."""
+    return any(p.phase == 3 for p in system.all(Proposer))
+
+
+def pair(**setup: Any) -> Session:
+    return session("commit/two_phase_commit", {"participants": 2, **setup})
+
+
+@pytest.mark.slow
+def test_two_phase_commit_terminates_without_crashes() -> None:
+    found = find_violation(pair(), SearchOptions(properties=["decided"], asks=asks(pair())))
+    assert found.result.complete and found.result.violation is None
+
+
+def test_two_phase_commit_blocks_when_its_coordinator_is_gone() -> None:
+    quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=0)
+    found = find_violation(pair(), quarry)
+    assert found.result.outcome == "violation"
+    assert found.trace[0] == "ask c Begin" and found.trace[-1].startswith("crash c")
+    assert "blocked" in found.report()["violation"]["why"]
+
+
+@pytest.mark.slow
+def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
+    quarry = SearchOptions(properties=["decided"], asks=asks(pair()), crashes=1, recoveries=1)
+    assert find_violation(pair(), quarry).result.complete
+
+
+def test_of_several_goals_none_is_forgotten() -> None:
+    """The first goal's statistics and incompleteness are kept, and it does not use up the time of
+    the next.
+    """
+    alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
+    asked, brief = asks(alone), Bounds(states=12, seconds=3)
+    each = [
+        find_violation(alone, SearchOptions(properties=goals, asks=asked, bounds=brief)).result
+        for goals in (["chosen"], ["decided"], ["chosen", "decided"])
+    ]
+    assert each[2].states == each[0].states + each[1].states
+    assert [r.outcome for r in each] == ["complete", "bounded", "bounded"]
+
+
+def test_a_traitor_cannot_block_generals_in_rounds() -> None:
+    generals = session("synchronous/om", {"n": 3})
+    quarry = SearchOptions(properties=["decided"], asks=asks(generals), corrupt=1, forgeries=1)
+    result = find_violation(generals, quarry).result
+    assert result.complete and result.violation is None
+    honest = find_violation(
+        generals, SearchOptions(properties=["decided"], asks=asks(generals))
+    ).result
+    assert result.states > 4 * honest.states  # each of four may be the traitor
+
+
+@pytest.mark.slow
+def test_a_reported_dead_end_is_one_but_its_predecessor_is_not() -> None:
+    asked = played("commit/two_phase_commit", "ask c Begin", setup={"participants": 2})
+    goal = asked.protocol.property("decided")
+    result = dead_end(asked.world, goal, Faults(crashes=1), copies=True)
+    assert result.violation is not None
+    trace = result.violation.trace
+    assert dead_end(walked(asked.world, trace), goal, copies=True).never_reached == ("decided",)
+    before = dead_end(walked(asked.world, trace[:-1]), goal, copies=True)
+    assert before.complete and before.never_reached == ()
+
+
+def walked(world: World, trace: tuple[Any, ...]) -> World:
+    for action in trace:
+        world = step(world, action)
+    return world
+
+
+def test_ctrl_c_during_the_livelock_search_reports_the_progress() -> None:
+    @eventually()
+    def interrupted(system: System) -> Verdict:
+        """Interrupt the livelock search, which unlike the dead-end search uses core worlds."""
+        if isinstance(system, World):
+            raise KeyboardInterrupt
+        return success(system)
+
+    result = liveness_violation(paxos(), interrupted, bounds=Bounds(states=50))
+    assert (result.outcome, result.stopped) == ("bounded", "interrupt")
+    assert result.states >= 50 and result.violation is None
+
+
+def test_unexplored_states_are_assumed_to_reach_the_goal() -> None:
+    result = dead_end(paxos(), success, bounds=Bounds(states=3_000))
+    assert (result.outcome, result.stopped) == ("bounded", "states")
+
+
+def test_two_leaders_starve_each_other_for_ever() -> None:
+    duel = played(
+        "consensus/paxos",
+        "ask p1 Propose value=A",
+        "ask p2 Propose value=B",
+        setup={"acceptors": 1},
+    )
+    found = livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=30))
+    assert found is not None and found.minimal == "circle"
+    length = int(found.why().split("last ")[1].split()[0])
+    begins = walked(duel.world, found.trace[:-length])
+    assert canonical(begins) == canonical(found.world) and begins != found.world
+
+
+def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
+    duel = session("consensus/paxos", {"acceptors": 1})
+    asked = asks(duel, ["p1 Propose value=A", "p2 Propose value=B"])
+    found = find_violation(
+        duel, SearchOptions(properties=["chosen"], asks=asked, bounds=Bounds(states=2_000))
+    )
+    for line in found.trace:
+        duel.say(line)
+    assert duel.verdicts()["chosen"] == "livelock"
+
+
+def test_a_single_leader_has_no_livelock() -> None:
+    alone = played("consensus/paxos", "ask p1 Propose value=A", setup={"proposers": 1})
+    chosen = alone.protocol.property("chosen")
+    assert livelock(alone.world, chosen, Bounds(seconds=0.2), walks=20) is None
+
+
+def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
+    asked = ("ask p1 Propose value=A", "ask p2 Propose value=B")
+    open_ = played("consensus/paxos", *asked, setup={"acceptors": 2})
+    assert valence(open_).word == "bivalent"
+    for line in ("deliver Prepare p1>*", "deliver Promise *>p1", "deliver Accept p1>a1,a2"):
+        open_.say(line)
+    assert valence(open_).word == "A-valent"
+
+
+def test_one_proposal_is_univalent_and_none_gives_no_decision() -> None:
+    assert valence(played("consensus/paxos", "ask p1 Propose value=A")).word == "A-valent"
+    assert valence(session("consensus/paxos")).word == "no decision"
+
+
+def test_a_leader_that_was_overtaken_can_still_win_by_trying_again() -> None:
+    """The messages in flight alone would decide B."""
+    asked = ("ask p1 Propose value=A", "deliver Prepare p1>*", "ask p2 Propose value=B")
+    overtaken = played("consensus/paxos", *asked, "deliver Prepare p2>*", "deliver Promise *>*")
+    assert valence(overtaken).word == "bivalent"
+
+
+def test_valence_is_unknown_where_the_bound_is_too_narrow() -> None:
+    asked = played("consensus/paxos", "ask p1 Propose value=A")
+    assert valency(asked.world, Faults(timers=0), Bounds(states=10)).word == "unknown"
+
+
+def test_a_traitors_decision_does_not_count_for_valence() -> None:
+    lied_to = played("synchronous/om", "corrupt l3 turncoat", "ask c Command value=ATTACK")
+    assert valency(lied_to.world, Faults(timers=1)).word == "ATTACK-valent"
+
+
+def test_a_traitorous_commander_keeps_the_run_bivalent() -> None:
+    told = played("synchronous/om", "ask c Command value=ATTACK", "corrupt c")
+    assert valence(told).word == "bivalent"
+
+
+def test_valence_is_unknown_without_a_list_of_forgeries() -> None:
+    asked = ("ask c Begin", "corrupt p1")
+    told = played("commit/two_phase_commit", *asked, setup={"participants": 1})
+    assert not hasattr(told.protocol.module, "forgeries")
+    assert valence(told).word in ("bivalent", "unknown")
+
+
+def test_the_shortest_path_to_a_goal_is_reported() -> None:
+    happy = played("consensus/paxos", "ask p1 Propose value=A")
+    found = path_to(happy, happy.protocol.property("chosen"), SearchOptions(timers=0))
+    assert found.result.violation is not None
+    assert found.trace[-1].startswith("deliver Accept p1>a") and len(found.trace) == 6
+    assert happy.state.step == 1  # the session has not moved
+
+
+def test_an_unreachable_goal_has_no_path() -> None:
+    down = played("consensus/paxos", "ask p1 Propose value=A", "crash p1")
+    found = path_to(down, down.protocol.property("chosen"))
+    assert found.result.complete and found.trace == ()
+
+
+@pytest.mark.parametrize("goal", ["chosen", "decided"])
+def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) -> None:
+    start = session("consensus/paxos", {"proposers": 1, "acceptors": 2})
+    found = find_violation(
+        start, SearchOptions(properties=[goal], asks=asks(start), bounds=Bounds(3_000, seconds=0.5))
+    )
+    assert found.result.violation is None
+
+
+@pytest.mark.parametrize("protocol", ["detectors/heartbeat", "detectors/ping_ack"])
+def test_a_detector_eventually_suspects_crashed_nodes(protocol: str) -> None:
+    start = session(protocol, {"n": 2})
+    quarry = SearchOptions(
+        properties=["completeness"], asks=asks(start), crashes=1, recoveries=0, horizon=Instant(30)
+    )
+    assert find_violation(start, quarry).result.complete
+
+
+@pytest.mark.slow
+def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
+    """Synod does not retransmit, so two crashes during a reply suffice, as a replay confirms."""
+    start = session("consensus/synod_ofcons")
+    quarry = SearchOptions(properties=["returns"], asks=asks(start), crashes=2)
+    found = find_violation(start, quarry)
+    assert found.result.violation is not None and found.outside == ()
+    for line in found.trace:
+        start.say(line)
+    assert start.verdicts()["returns"] == "blocked"
+
+
+def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
+    """With Omega, a proposer learns the leader without any input from the workload."""
+    start = session("consensus/omega_consensus", {"n": 2})
+    quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=QUICK)
+    assert find_violation(start, quarry).result.violation is None
+
+
+@pytest.mark.slow
+def test_rounds_that_repeat_are_searched_once_unless_they_near_a_limit():
+    def tossing(**setup):
+        run = session("impossibility/ben_or", {"n": 2, "f": 0, **setup})
+        return find_violation(run, SearchOptions(["decided"], asks=asks(run))).result
+
+    endless = tossing()
+    assert endless.complete and endless.cycle == 12  # two rounds of four messages and two coins
+    assert "blocked" in tossing(rounds=12).violation.why()

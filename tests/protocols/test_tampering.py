@@ -1,0 +1,153 @@
+"""Forged values never break the tool, and never excuse a bug in an untampered run."""
+
+import pytest
+
+from playground.catalog.catalog import load, names
+from playground.core import Envelope, Forge
+from playground.formats.export.playback_json import event
+from playground.search import Faults, search
+from playground.search.find import find_violation
+from playground.search.inputs import asks
+from playground.search.options import SearchOptions
+from playground.session.simulate import workload
+from playground.testing import fuzz
+from playground.text.errors import BadInput
+from playground.views.picture_export import as_json
+from playground.views.preview import arrival
+from playground.views.requests import outcome
+from tests.helpers import played, session
+from tests.tampering import faults
+
+FRAGILE = "tests/protocol/examples/fragile.py"
+POISON = ("forge Store a>b n=7", "deliver m1")
+
+
+@pytest.mark.parametrize("name", names())
+def test_a_few_attacks_break_nothing(name):
+    assert faults(name, 2, scenarios=False) == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", names())
+def test_attacks_on_the_scenarios_break_nothing(name):
+    assert faults(name, 16) == []
+
+
+def test_a_failing_delivery_is_discarded_whole_and_can_be_undone():
+    run = played(FRAGILE, "forge Use a>b n=7")
+    before = run.world
+    run.say("deliver m1")
+    assert run.world.nodes == before.nodes and not run.state.flights
+    reason = "b cannot handle Use after tampering: there is no entry for 7 (fragile.py:"
+    assert event(run.last())["discarded"].startswith(reason)
+    run.say("undo")
+    assert run.world == before
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [["fire b Later"], ["ask b Look"], ["crash b", "recover b"], ["run live 9"], ["run fifo 9"]],
+)
+def test_a_later_failure_is_discarded_too(lines):
+    assert played(FRAGILE, *POISON, *lines).last().discarded
+
+
+def test_a_discarded_request_is_not_pending():
+    state = played(FRAGILE, *POISON, "ask b Look").state
+    assert "discarded: b cannot handle it" in outcome(state.requests[-1], state)
+
+
+@pytest.mark.parametrize(("n", "reason"), [(7, "no entry for 7"), (-5000, "would take too long")])
+def test_the_preview_predicts_the_failure(n, reason):
+    run = session(FRAGILE)
+    _, preview = arrival(run, run.state, Forge(Envelope("a", "b", run.protocol.module.Use(n))))
+    assert reason in preview.effects[0]
+
+
+def test_an_endless_loop_on_a_small_number_is_stopped():
+    assert "too long" in played(FRAGILE, "forge Use a>b n=-1", "deliver m1").last().note
+
+
+@pytest.mark.parametrize(
+    "lines", [[], ["forge Use a>b n=1", "undo"], ["duplicate m1"], ["corrupt a silent"]]
+)
+def test_an_exception_in_an_untampered_run_is_an_error(lines):
+    run = played(FRAGILE, "ask a Go", *lines, setup={"honest": 7})
+    with pytest.raises(BadInput, match="KeyError"):
+        run.say("deliver m1")
+
+
+def test_properties_and_pictures_say_that_they_cannot_read_a_state():
+    run = played(FRAGILE, *POISON)
+    assert run.verdicts() == {"atomic": "holds", "named": "violated"}
+    assert "cannot be checked" in run.state.broken[0].why
+    assert "cannot be drawn" in as_json(run)[0]["note"]
+
+
+@pytest.mark.parametrize("how", [{}, {"walks": 100}, {"exact": True}, {"corrupt": ("a",)}])
+def test_a_search_agrees_with_play_and_goes_beyond_the_listed_forgeries(how):
+    run = session(FRAGILE)
+    options = {"asks": asks(run), "forgeries": 1, **how}
+    assert find_violation(run, SearchOptions(["atomic"], **options)).result.violation is None
+    trace = find_violation(run, SearchOptions(**options)).trace
+    assert played(FRAGILE, *trace).verdicts() == {"atomic": "holds", "named": "violated"}
+
+
+def test_the_library_and_the_fuzzer_agree_with_play():
+    protocol = load(FRAGILE)
+    assert search(protocol.module, faults=Faults(forgeries=1)).violation.property.name == "named"
+    fuzz(protocol, properties=["atomic"], steps=1000).check()
+    with pytest.raises(AssertionError, match="named"):
+        fuzz(protocol, steps=3000).check()
+
+
+def test_forgeries_do_not_hide_the_authors_exception_from_a_search():
+    run = session(FRAGILE, {"honest": 9})
+    with pytest.raises(BadInput, match="KeyError: 9"):
+        find_violation(run, SearchOptions(["atomic"], asks=asks(run), forgeries=1))
+
+
+def test_a_distant_slot_is_drawn_and_the_gap_is_not_filled():
+    far = "p1>p2 slot=1000000000 command=X"
+    run = played("multi_paxos", f"forge Decide {far}", "deliver m1")
+    assert "1000000000" in str(as_json(run))
+    run = played(
+        "multi_paxos",
+        f"forge Impose {far} ballot=(1, p1)",
+        "deliver m1",
+        "leader * p2",
+        "run fifo 6",
+    )
+    assert any("too long" in step.note for step in run.past())
+
+
+def test_finish_gives_up_when_a_forgery_blocks_a_growing_log():
+    lines = "leader * p1", "ask c1 Call f=add value=1", "edit m3 client=zz", "finish"
+    assert played("state_machine", *lines).state.step < 1500
+
+
+def test_finish_gives_up_on_failing_retries_in_a_timed_model():
+    lines = "leader * p1", "ask c1 Lock", "edit m3 session=(zz, 1)", "finish"
+    assert played("lock_service", *lines).state.step < 1500
+
+
+def test_numbers_can_be_broadcast():
+    run = played("fbcast", "ask p1 Broadcast m=1", "ask p2 Broadcast m=2", "finish")
+    assert run.verdicts()["integrity"] == "holds"
+
+
+def test_an_oracle_cannot_name_an_unknown_node():
+    with pytest.raises(BadInput, match="unknown node 'zz'"):
+        played("multi_paxos", "ask p1 Appoint who=zz")
+
+
+@pytest.mark.parametrize("name", names())
+def test_a_small_setup_runs_its_workload_or_is_refused_at_once(name):
+    sizes = [key for key, p in load(name).parameters.items() if type(p.default) is int]
+    for setup in ({key: size} for key in sizes for size in (0, 1)):
+        try:
+            run = session(name, setup)
+        except BadInput:
+            continue
+        for line in [*workload(run), "run fifo 10"]:
+            run.say(line)

@@ -1,0 +1,52 @@
+"""Every scenario that ships teaches something, and plays with the outcome that it states."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from playground.catalog import scenarios
+from playground.catalog.scenario import dump, parse
+from playground.catalog.scenario import load as load_scenario
+from playground.cli.play import print_playback
+from playground.session.playback.playback import Playback
+from playground.session.playback.save import as_scenario
+
+SIGNS = re.compile("[\x00-\x09\x0b-\x1f\u2190-\u21ff\u2500-\u27bf`]|\\*\\*")
+"""They can't be read aloud."""
+
+
+@pytest.mark.parametrize("name", scenarios.names())
+def test_a_scenario_meets_its_expectations_and_prints_plain_text(
+    name: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    one = Playback(load_scenario(scenarios.find(name)))
+    assert one.scenario.lesson
+    assert all(step.say or step.ask for step in one.scenario.step)
+
+    status = print_playback(one)
+    told = capsys.readouterr().out
+    assert status == 0, told[-500:]
+    assert re.search(r"\nAll \d+ expectations are met\.\n$", told), (
+        "what expects nothing can't fail"
+    )
+    assert one.warnings() == []
+    assert not SIGNS.search(told)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(name, marks=pytest.mark.slow if i % 8 else ())
+        for i, name in enumerate(scenarios.names())
+    ],
+)
+def test_a_saved_copy_of_a_scenario_reaches_the_same_state(name: str) -> None:
+    one = Playback(load_scenario(scenarios.find(name)))
+    list(one.play())
+    again = Playback(parse(dump(as_scenario(one.session, "Saved")), Path("saved.toml")))
+    list(again.play())
+    assert [e for e in again.end() if not e.ok] == []
+    assert again.session.world == one.session.world
