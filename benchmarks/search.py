@@ -33,9 +33,6 @@ BYTES = 200
 SECONDS = 0.5
 """Target time to find a bug at depth 18."""
 
-ARRAYS = 2.0
-"""Target speed-up of the array search over the exact one."""
-
 FEWER = 8.0
 """Target speed-up from the default reductions and symmetry."""
 
@@ -152,8 +149,5 @@ def figures(scale: float) -> Iterator[Figure]:
     large = paxos(acceptors=4)
     yield paired("search, 1,945,556 states", full(large), 1, LARGE)
     exact = timed(full(large))
-    yield quicker(
-        "the same on arrays", lambda: run(large, [agreement], exact=True, fast=True), exact, ARRAYS
-    )
     fewer = partial(run, large, [agreement], symmetry="Acceptor")
     yield quicker("the same with reductions", fewer, exact, FEWER)

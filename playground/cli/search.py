@@ -96,7 +96,6 @@ def command(
         bounds=Bounds(states, depth, time, memory * 1_000_000),
         exact=exact,
         symmetry=symmetry,
-        fast=fast,
         walks=walks,
         seed=seed,
         cluster=cluster,
@@ -175,10 +174,6 @@ def _print_result(
         f"{result.states:,} {seen}, {result.transitions:,} transitions, depth {result.depth}, "
         f"{result.seconds:.2f} s ({result.rate:,.0f} {seen} a second{workers})."
     )
-    if result.odds is not None:
-        say(f"States were stored as 64-bit hashes; the odds of a missed state: {result.odds:.0e}.")
-    elif result.unfit:
-        say(f"The fast search can't handle {result.unfit}, so the exact search was used.")
     if result.symmetry:
         say(f"Symmetry: {result.symmetry}.")
     say()

@@ -116,14 +116,7 @@ Symmetry = Annotated[
         help="Treat the nodes of this role as interchangeable; auto detects such roles.",
     ),
 ]
-Fast = Annotated[
-    bool,
-    typer.Option(
-        "--fast",
-        help="Several times as fast in large searches, with a tiny risk of missing a state. "
-        "Needs numpy.",
-    ),
-]
+Fast = Annotated[bool, typer.Option("--fast", help="Has no effect; accepted for older scripts.")]
 Walks = Annotated[
     int,
     typer.Option(min=0, metavar="N", help="Take N random walks instead of searching exhaustively."),

@@ -23,7 +23,7 @@ from playground.core.actions import (
 )
 from playground.core.network import Envelope
 from playground.core.step import Step
-from playground.core.world import World, WorldView
+from playground.core.world import World
 from playground.protocol import Pid
 from playground.protocol.model import Assumption
 from playground.protocol.roles import kinds
@@ -110,7 +110,7 @@ def _traitors(world: World) -> tuple[int, int]:
     return len(byzantine), max(0, down - model.crashes)
 
 
-def counted(world: WorldView) -> Sequence[Pid]:
+def counted(world: World) -> Sequence[Pid]:
     """Return the nodes whose faults count towards the model's bounds."""
     role, nodes = world.rules.model.among, world.nodes
     if role is None:
@@ -118,7 +118,7 @@ def counted(world: WorldView) -> Sequence[Pid]:
     return [pid for pid in world.rules.pids if any(isinstance(k, role) for k in kinds(nodes[pid]))]
 
 
-def tolerated_traitors(world: WorldView) -> int:
+def tolerated_traitors(world: World) -> int:
     """Return how many Byzantine nodes the model tolerates at this cluster size."""
     model = world.rules.model
     if not model.resilience:
@@ -140,7 +140,7 @@ def _is_late(world: World, envelope: Envelope) -> bool:
     return envelope.dst not in world.down and envelope.src not in world.corrupt
 
 
-def unsent(world: WorldView, envelope: Envelope) -> bool:
+def unsent(world: World, envelope: Envelope) -> bool:
     """Return whether the envelope's sender crashed during this round, in which case the message may
     or may not have been sent.
     """

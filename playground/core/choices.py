@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from playground.core.errors import NotEnabled
-from playground.core.world import World, WorldView
+from playground.core.world import World
 from playground.protocol import Choice, Pid, Timer
 from playground.protocol.events import Path
 from playground.values import replace
@@ -18,7 +18,7 @@ Option = tuple[Pid, Timer]
 ONE_AT_A_TIME = "one choice at a time: call choose() again after the pending choice is made"
 
 
-def options(world: WorldView) -> list[Option]:
+def options(world: World) -> list[Option]:
     """Return all pending options in a deterministic order."""
     if not world.choosing:
         return []
@@ -31,7 +31,7 @@ def pending_at(path: Path, pid: Pid, timers: Iterable[Option]) -> list[Option]:
     return [(p, t) for p, t in own if t.path == path]
 
 
-def undecided(world: WorldView, pid: Pid) -> str | None:
+def undecided(world: World, pid: Pid) -> str | None:
     """Describe the pending choice that blocks this node, or return None."""
     if pid not in world.choosing:
         return None

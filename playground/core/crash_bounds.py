@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from playground.core.errors import NotEnabled
-from playground.core.world import WorldView
+from playground.core.world import World
 from playground.protocol import Map, Pid
 
 Crashes = int | Map[str, int]
@@ -14,7 +14,7 @@ def total(crashes: Crashes) -> int:
     return crashes if isinstance(crashes, int) else sum(crashes.values())
 
 
-def members(world: WorldView, role: str) -> tuple[Pid, ...]:
+def members(world: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a role, whose name is matched case-insensitively."""
     return tuple(
         pid
@@ -23,7 +23,7 @@ def members(world: WorldView, role: str) -> tuple[Pid, ...]:
     )
 
 
-def require_members(world: WorldView, role: str) -> tuple[Pid, ...]:
+def require_members(world: World, role: str) -> tuple[Pid, ...]:
     """Return the nodes of a role. Raises NotEnabled if there are none."""
     if found := members(world, role):
         return found
@@ -38,13 +38,13 @@ def budgets(crashes: Crashes) -> dict[str, int]:
     return {f"crashes of {role}": most for role, most in crashes.items()}
 
 
-def crashable(world: WorldView, crashes: Crashes) -> frozenset[Pid]:
+def crashable(world: World, crashes: Crashes) -> frozenset[Pid]:
     """Return the nodes that may crash."""
     most = budgets(crashes)
     return frozenset(pid for pid, name in budget_of(world, crashes).items() if most[name])
 
 
-def budget_of(world: WorldView, crashes: Crashes) -> dict[Pid, str]:
+def budget_of(world: World, crashes: Crashes) -> dict[Pid, str]:
     """Return the budget that each node's crash is charged to. Other nodes do not crash."""
     if isinstance(crashes, int):
         return {pid: "crashes" for pid in world.rules.pids if pid not in world.rules.memory}

@@ -10,7 +10,7 @@ from playground.core.errors import CannotStep
 from playground.core.faults import delivery_block, time_of
 from playground.core.network import Envelope
 from playground.core.step import perform
-from playground.core.world import World, WorldView
+from playground.core.world import World
 from playground.protocol import Choice, Instant, Pid, Timer
 
 
@@ -29,7 +29,7 @@ def enabled(world: World) -> Iterator[Action]:
         yield Elapse(by)
 
 
-def may_fire(world: WorldView, pid: Pid, timer: Timer) -> bool:
+def may_fire(world: World, pid: Pid, timer: Timer) -> bool:
     """Return whether a timer can fire now. In a timed model it must be due. While the node has a
     pending nondeterministic choice, only the options of that choice can fire.
     """
@@ -53,7 +53,7 @@ def until_due(world: World) -> Instant | None:
     return min((when - time.now for when in due if when >= time.now), default=None)
 
 
-def undeliverable(world: WorldView, envelope: Envelope) -> str | None:
+def undeliverable(world: World, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, or None if it can."""
     if why := delivery_block(world, envelope):
         return why
@@ -63,7 +63,7 @@ def undeliverable(world: WorldView, envelope: Envelope) -> str | None:
     return capacity_block(world, Deliver(envelope))
 
 
-def next_inputs(world: WorldView) -> list[Ask]:
+def next_inputs(world: World) -> list[Ask]:
     """Return the next input of each idle client, unless a full link blocks it."""
     asks = [
         Ask(pid, program.inputs[0])

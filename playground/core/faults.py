@@ -9,7 +9,7 @@ from playground.core.client_programs import after_crash
 from playground.core.clocks import Time
 from playground.core.errors import HandlerFailed, NotEnabled
 from playground.core.network import Envelope
-from playground.core.world import World, WorldView
+from playground.core.world import World
 from playground.protocol import Pid, Role, Timer
 from playground.protocol.roles import forgotten
 from playground.values import replace
@@ -79,14 +79,14 @@ def require_up(world: World, pid: Pid) -> None:
         raise NotEnabled(f"{pid} is down")
 
 
-def delivery_block(world: WorldView, envelope: Envelope) -> str | None:
+def delivery_block(world: World, envelope: Envelope) -> str | None:
     """Return why `envelope` cannot be delivered now, ignoring link capacity, or None."""
     if world.choosing and (why := undecided(world, envelope.dst)):
         return why
     return unreachable(world, envelope)
 
 
-def unreachable(world: WorldView, envelope: Envelope) -> str | None:
+def unreachable(world: World, envelope: Envelope) -> str | None:
     """Return the crash or partition that blocks `envelope`, or None."""
     if envelope.dst in world.down:
         return f"{envelope.dst} is down"

@@ -7,7 +7,7 @@ from typing import Any, TypeVar, overload
 
 from playground.core.errors import MeasureFailed, PropertyFailed
 from playground.core.step import Step
-from playground.core.world import World, WorldView, in_flight_indices
+from playground.core.world import World, in_flight_indices
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.measures import Measure, Number
 from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
@@ -49,7 +49,7 @@ class _Watch:
         self._read: set[type[Role]] = set()
         self._reads: dict[type[Role], bool] = {}  # cache, by node class
 
-    def evaluate(self, *systems: WorldView) -> Verdict:
+    def evaluate(self, *systems: World) -> Verdict:
         known = len(self._read)
         try:
             verdict = self.property(
@@ -62,7 +62,7 @@ class _Watch:
             self._reads.clear()
         return verdict
 
-    def recheck(self, before: WorldView, after: WorldView, change: Change) -> Verdict | None:
+    def recheck(self, before: World, after: World, change: Change) -> Verdict | None:
         """Check the property again, or return None if the change cannot affect it."""
         if not (change.moved or self._is_affected(change)):
             return None
@@ -137,7 +137,7 @@ class _Watched:
     __slots__ = ("_read", "_sees", "_world", "tampered")
 
     def __init__(
-        self, world: WorldView, read: set[type[Role]], sees: tuple[Observation[Any], ...]
+        self, world: World, read: set[type[Role]], sees: tuple[Observation[Any], ...]
     ) -> None:
         self._world = world
         self.tampered = world.tampered
@@ -200,9 +200,6 @@ class Monitor:
             clocks=clocks,
             moved=before.down is not after.down or before.corrupt is not after.corrupt,
         )
-        return self.check(before, after, change)
-
-    def check(self, before: WorldView, after: WorldView, change: Change) -> Verdicts:
         verdicts = []
         for watch in self._watches:
             if watch.role is not None and not (change.moved or after.tampered):
@@ -214,7 +211,7 @@ class Monitor:
         return verdicts
 
 
-def measured(measure: Measure, world: WorldView) -> tuple[Number, ...]:
+def measured(measure: Measure, world: World) -> tuple[Number, ...]:
     """Evaluate a measure on this world. Raises MeasureFailed."""
     try:
         return measure(_Watched(world, set(), measure.sees))

@@ -46,7 +46,7 @@ from playground.core.faults import (
 from playground.core.handling import handled
 from playground.core.layers import RECOVER, START, LayerCall, call_for
 from playground.core.network import Bag, Envelope, Fifo
-from playground.core.world import Rules, World, WorldView
+from playground.core.world import Rules, World
 from playground.protocol import (
     Choice,
     Event,
@@ -328,7 +328,7 @@ def _signed(node_steps: list[NodeStep], auth: Auth) -> frozenset[Signed]:
     return frozenset(inside.union(signed if auth == "sig" else ()))
 
 
-def observe(world: WorldView, node_steps: list[NodeStep]) -> tuple[Any, ...]:
+def observe(world: World, node_steps: list[NodeStep]) -> tuple[Any, ...]:
     """Return the observations after these steps; the identical tuple if none has changed."""
     ghosts = world.ghosts
     for i, observation in enumerate(world.rules.observed):

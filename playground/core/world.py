@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any, TypeVar
 
 from playground.core.clocks import Time
@@ -35,22 +35,26 @@ class Program(Record):
     busy: bool = False
 
 
-class WorldView:
-    """A world without its network, as properties and schedules read it."""
+def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:
+    """Return the indices of the observations of messages in flight."""
+    return [i for i, o in enumerate(observed) if isinstance(o, InFlight)]
 
-    __slots__ = ()
 
+class World(Record, cache_hash=True):
     rules: Rules
-    nodes: Mapping[Pid, Role]
-    timers: frozenset[tuple[Pid, Timer]]
-    down: frozenset[Pid]
-    cuts: frozenset[Link]
-    ghosts: tuple[Any, ...]
-    corrupt: frozenset[Pid]
-    time: Time | None
-    choosing: frozenset[Pid]
-    programs: Map[Pid, Program]
-    tampered: bool
+    nodes: Map[Pid, Role]
+    network: Network
+    timers: frozenset[tuple[Pid, Timer]] = frozenset()
+    down: frozenset[Pid] = frozenset()
+    cuts: frozenset[Link] = frozenset()
+    crash_points: Map[Pid, int] = Map()  # effects of a node's next step before it crashes
+    ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
+    corrupt: frozenset[Pid] = frozenset()
+    time: Time | None = None  # in timed worlds only
+    spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
+    choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice
+    programs: Map[Pid, Program] = Map()
+    tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy
 
     def all(self, role: type[R]) -> Sequence[R]:
         found: list[R] = []
@@ -81,32 +85,6 @@ class WorldView:
     def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
         events: tuple[tuple[Pid, F], ...] = self.ghosts[self.rules.observed.index(trace)]
         return events
-
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """Return the messages in flight. Only subclasses with a network implement this."""
-        raise NotImplementedError("this view has no network")
-
-
-def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:
-    """Return the indices of the observations of messages in flight."""
-    return [i for i, o in enumerate(observed) if isinstance(o, InFlight)]
-
-
-class World(WorldView, Record, cache_hash=True):
-    rules: Rules
-    nodes: Map[Pid, Role]
-    network: Network
-    timers: frozenset[tuple[Pid, Timer]] = frozenset()
-    down: frozenset[Pid] = frozenset()
-    cuts: frozenset[Link] = frozenset()
-    crash_points: Map[Pid, int] = Map()  # effects of a node's next step before it crashes
-    ghosts: tuple[Any, ...] = ()  # the value of each observation in rules.observed
-    corrupt: frozenset[Pid] = frozenset()
-    time: Time | None = None  # in timed worlds only
-    spoken: frozenset[Signed] = frozenset()  # signatures that were ever sent, if auth is "sig"
-    choosing: frozenset[Pid] = frozenset()  # nodes with a pending choice
-    programs: Map[Pid, Program] = Map()
-    tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy
 
     def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
         kind = messages.kind

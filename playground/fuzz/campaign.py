@@ -129,7 +129,7 @@ class _Campaign:
         """
         with (
             suppress(KeyboardInterrupt, Stopped),
-            reached(self._budget.cluster, "", False) as cluster,
+            reached(self._budget.cluster, "") as cluster,
         ):
             self._began = self._budget.clock()
             sent = cluster and batches.job(self._session, self._scope)

@@ -69,7 +69,6 @@ class Driver:
     exact: bool = False
     copies: bool = False
     symmetry: str = ""
-    fast: bool = False
     walks: int = 0
     seed: int = 0
     distribute: Callable[..., Any] | None = None
@@ -225,7 +224,7 @@ class Driver:
             return partial(self.distribute(*what, walks=self.walks, seed=self.seed, **how).result)
         if self.walks:
             return partial(walk, *what, walks=self.walks, seed=self.seed, **how)
-        return partial(run, *what, symmetry=self.symmetry, fast=self.fast, prove=True, **how)
+        return partial(run, *what, symmetry=self.symmetry, prove=True, **how)
 
     def _starts(self) -> Iterator[Start]:
         for start in self.starts():

@@ -1,4 +1,4 @@
-"""The entry point of exhaustive search, which selects and configures an engine."""
+"""The entry point of exhaustive search, which restarts it when an assumption fails."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 
 from playground.core import World
-from playground.model_checker.errors import Asymmetric, SearchError, Unlike, Unsupported
+from playground.model_checker.errors import Asymmetric, Unlike
 from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.packed.behaviour import Behaviour
@@ -30,7 +30,6 @@ def run(
     exact: bool = False,
     copies: bool = False,
     symmetry: str = "",
-    fast: bool = False,
     prove: bool = False,
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> Result:
@@ -40,8 +39,6 @@ def run(
     copies    links duplicate: any message that was sent may arrive any number of times
     symmetry  a role whose nodes are interchangeable, so that worlds equal up to renaming count as
               one; "auto" detects such nodes
-    fast      use numpy arrays if the model allows: several times as fast, with a tiny probability
-              of missing a world, which the result reports
     prove     in a large state space, also try to prove that no property can be violated
 
     `start` must record the observations that the properties read. Raises SearchError, or Mismatch
@@ -52,10 +49,9 @@ def run(
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
     pairs = any(p.kind == "between" for p in properties)
-    # An overflow restarts the search.  Spare bits cost an integer little, but an array whole words.
-    widths = Widths() if fast else Widths().wider("body").wider("ghost")
+    # An overflow restarts the search, and spare bits cost little.
+    widths = Widths().wider("body").wider("ghost")
     clock = time.monotonic()
-    engine, unfit = (_on_arrays() if fast else Search), ""
     prover = Prover(properties)
     unlike, interchanged = set[tuple[Pid, Pid]](), ""
     while True:
@@ -64,13 +60,11 @@ def run(
             names = None
             if symmetry:
                 names, interchanged = _symmetry(space, symmetry, unlike)
-            search = engine(space, properties, bounds, progress, clock, names)
+            search = Search(space, properties, bounds, progress, clock, names)
             search.prover = prover if prove and not exact and bounds.depth is None else None
-            return replace(prover.completed(search.run()), unfit=unfit, symmetry=interchanged)
+            return replace(prover.completed(search.run()), symmetry=interchanged)
         except Overflow as overflow:
             widths = widths.wider(str(overflow))
-        except Unsupported as misfit:
-            engine, unfit = Search, str(misfit)
         except Asymmetric as name:
             symmetry, interchanged = "", f"none, as the property {name} distinguishes the nodes"
         except Unlike as found:
@@ -91,12 +85,3 @@ def _symmetry(space: Space, role: str, unlike: set[tuple[Pid, Pid]]) -> tuple[Sy
         return None, "none, as no two nodes behave alike"
     kind = Detected if role == AUTO else Symmetry
     return kind(space, group), f"{', '.join(group)} are interchangeable"
-
-
-def _on_arrays() -> type[Search]:
-    try:
-        from playground.model_checker.exhaustive.fast import FastSearch
-    except ImportError as error:
-        message = "a fast search needs numpy: pip install 'protocol-playground[fast]'"
-        raise SearchError(message) from error
-    return FastSearch

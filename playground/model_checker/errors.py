@@ -43,7 +43,7 @@ class Asymmetric(Exception):
 
 
 class Unsupported(Exception):
-    """The array engine or the prover does not support this model. The message explains why."""
+    """The prover does not support this model. The message explains why."""
 
 
 class Mismatch(AssertionError):

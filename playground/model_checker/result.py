@@ -146,8 +146,7 @@ class Result:
     calls          distinct (node state, event) pairs that were handled
     never_reached  goals that held in no world
     unseen         properties whose observations stayed empty
-    odds           the probability that a 64-bit fingerprint collision hid a world; None if exact
-    unfit          why a fast search could not use arrays
+    odds, unfit    always None and ""; kept for programs that read them
     workers        the number of cluster workers that took part
     proof          how many of the states were used to prove all remaining states safe
     no_proof       why there is no such proof, if that is known
@@ -256,8 +255,6 @@ def merge_results(before: Result | None, result: Result) -> Result:
         no_proof=before.no_proof if before.stopped else result.no_proof,
         shifted=before.shifted + result.shifted,
         symmetry=before.symmetry or result.symmetry,
-        unfit=before.unfit or result.unfit,
-        odds=result.odds if before.odds is None else before.odds + (result.odds or 0),
         not_promised=before.not_promised + result.not_promised,
         cycle=before.cycle or result.cycle,
         workers=max(before.workers, result.workers),

@@ -149,7 +149,7 @@ def picture(
     """
     if callable(sees):
         raise TypeError("@picture needs parentheses, as in @picture()")
-    # Messages in flight need no observer, and one would keep long runs off their fast path.
+    # Messages in flight need no observer: a world already holds them.
     observed = tuple(each for each in sees if not isinstance(each, InFlight))
 
     def make(draw: Callable[[System], Drawing]) -> Picture:

@@ -26,9 +26,9 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def reached(address: str, symmetry: str, fast: bool) -> Iterator[Cluster | None]:
+def reached(address: str, symmetry: str) -> Iterator[Cluster | None]:
     """Connect to the cluster at `address`, or yield None if that is "". Raises BadInput if it is
-    unreachable or does not support these options.
+    unreachable or does not support `symmetry`.
     """
     if not address:
         yield None
@@ -36,7 +36,7 @@ def reached(address: str, symmetry: str, fast: bool) -> Iterator[Cluster | None]
     from playground.model_checker.cluster.connection import connect
 
     try:
-        with connect(address, symmetry, fast) as cluster:
+        with connect(address, symmetry) as cluster:
             yield cluster
     except SearchError as error:
         raise BadInput(str(error)) from error

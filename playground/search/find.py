@@ -132,7 +132,6 @@ class SearchOutcome:
             "never_judged": list(result.unseen),
             "untried": list(result.untried),
             "assumed": list(result.assumed),
-            **({} if result.odds is None else {"odds_of_a_miss": result.odds}),
             **({"cycle": result.cycle} if result.cycle else {}),
             **({"never_forged": list(self.unforged)} if self.forging else {}),
             **({"not_promised": [_given_up(v) for v in self.given_up]} if self.given_up else {}),
@@ -238,9 +237,8 @@ def _driver(
     options: SearchOptions,
     progress: Callable[[Progress], None],
 ) -> Iterator[Driver]:
-    for name in ("symmetry", "fast"):  # both apply only to a set of visited states
-        if options.walks and getattr(options, name):
-            raise BadInput(f"{name} can't be combined with random walks; leave it out")
+    if options.walks and options.symmetry:  # it applies only to a set of visited states
+        raise BadInput("symmetry can't be combined with random walks; leave it out")
 
     @cache
     def start(traitors: tuple[Corrupt, ...]) -> Start:
@@ -249,13 +247,13 @@ def _driver(
         return Start(world, _faults(session, options, traitors), first, node_steps)
 
     with (
-        reached(options.cluster, options.symmetry, options.fast) as cluster,
+        reached(options.cluster, options.symmetry) as cluster,
         as_bad_input(session, ()),
     ):
         yield Driver(
             lambda: map(start, choices(session, options.corrupt)), options.bounds, progress,
             exact=options.exact, copies=options.duplicates is None, symmetry=options.symmetry,
-            fast=options.fast, walks=options.walks, seed=options.seed,
+            walks=options.walks, seed=options.seed,
             distribute=partial(search_on, cluster, session.protocol) if cluster else None,
             workers=len(cluster.workers) if cluster else 0,
         )  # fmt: skip
@@ -319,7 +317,7 @@ def _observing(world: World, properties: Iterable[Property]) -> World:
 def _refuse_for_goals(options: SearchOptions) -> None:
     if options.cluster:
         raise BadInput("goals can't be searched on a cluster; leave out the cluster")
-    for name in ("walks", "symmetry", "fast"):  # these do not build the full state graph
+    for name in ("walks", "symmetry"):  # these do not build the full state graph
         if getattr(options, name):
             raise BadInput(f"{name} can't show that a goal is unreachable; leave it out for goals")
 

@@ -63,7 +63,7 @@ def search(
     exact       turn off reductions: explore even steps that can't affect a safety property
     copies      links duplicate: any sent message may arrive any number of times
     symmetry    a role whose nodes are interchangeable (not for walks)
-    fast        use the array engine if it supports the model; needs numpy (the extra `fast`)
+    fast        has no effect; accepted for older programs
     walks       take this many random walks instead of searching exhaustively
     cluster     the address of a Dask scheduler.  Its workers must be able to import the protocol,
                 and the properties must be defined at module level.  Needs the extra `cluster`
@@ -92,7 +92,7 @@ def search(
         world = start
     extra = tuple(client(*ask) for ask in asks or ())
     first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
-    local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, fast, walks, seed)
+    local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, walks, seed)
     with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
         model = world.rules.model
 
@@ -113,7 +113,7 @@ def _on(address: str, driver: Driver, homes: list[ModuleType]) -> Iterator[Drive
     from playground.model_checker.cluster.connection import connect
     from playground.model_checker.cluster.distribute import search as distribute
 
-    with connect(address, driver.symmetry, driver.fast) as cluster:
+    with connect(address, driver.symmetry) as cluster:
         there = partial(distribute, cluster, homes=homes)
         yield replace(driver, distribute=there, workers=len(cluster.workers), began=monotonic())
 

@@ -31,7 +31,6 @@ class SearchOptions:
     grain       with clocks, a duration by which time may advance even if nothing is due
     drifts      with clocks, the number of changes of a clock's rate
     symmetry    a role whose nodes are interchangeable: states equal up to renaming are merged
-    fast        use the array engine if it supports the model; needs numpy
     walks       take this many random walks instead of searching exhaustively
     cluster     the address of a Dask scheduler; "": search in this process
     """
@@ -52,7 +51,6 @@ class SearchOptions:
     bounds: Bounds = Bounds()
     exact: bool = False
     symmetry: str = ""
-    fast: bool = False
     walks: int = 0
     seed: int = 0
     cluster: str = ""

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from array import array
 from collections import Counter
-from collections.abc import Sequence
 
 from playground.core import Envelope
 from playground.core.network import Bag, Fifo, Network
@@ -55,8 +54,8 @@ class Checkpoint(Record):
         return network
 
 
-def pack(state: State, flights: Sequence[InFlightMessage]) -> Checkpoint:
-    """Pack a state into a checkpoint, with `flights` as its messages in flight."""
+def pack(state: State) -> Checkpoint:
+    flights = state.in_flight()
     numbers, marks = array("q"), {}
     for f in flights:
         numbers.extend((f.key, f.number, f.primes, f.step, f.depth, f.writes))

@@ -11,15 +11,13 @@ from array import array
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sized
 from contextlib import contextmanager
-from itertools import pairwise
 from typing import NamedTuple, TypeVar
 
 from playground.core import Crash, NotEnabled
 from playground.core.monitor import Monitor
 from playground.session.branch import EVERYBODY, NOBODY, Branch
 from playground.session.checkpoint import Checkpoint, pack
-from playground.session.fast_delivery import DeliveryBatch, begin_batch
-from playground.session.schedule import FairSchedule, RandomSchedule
+from playground.session.schedule import Schedule
 from playground.session.state import State
 from playground.session.transitions import (
     VERBS,
@@ -34,7 +32,7 @@ RECENT = 4096
 """The maximum number of cached states."""
 
 LAST = 128
-"""The minimum number of states cached after a long run or a seek, so that undo is immediate."""
+"""The minimum number of states cached after a seek, so that undo is immediate."""
 
 SPACING = 1024
 """The minimum number of steps between two checkpoints."""
@@ -47,8 +45,6 @@ keep accumulating, a seek replays at most a third of the run.
 """
 
 T = TypeVar("T")
-
-_DELIVER = VERBS.index("deliver")
 
 
 class HistoryMark(NamedTuple):
@@ -73,7 +69,7 @@ class History:
         self._interned: list[SessionAction] = []  # interned actions, except MessageActions
         self._index: dict[SessionAction, int] = {}
         self.branch = Branch(1)
-        self.branch.checkpoints[0] = pack(start, start.in_flight())
+        self.branch.checkpoints[0] = pack(start)
         self.branches = [self.branch]
         self.bookmarks: dict[str, tuple[Branch, int]] = {}
         self.taken_back = 0  # the number of rollbacks that removed steps
@@ -91,7 +87,7 @@ class History:
         step = self.step + 1
         result = self._apply(step, self.state, action)
         if self._extend(action, result) and self._is_due(step, result.state.flights):
-            self._keep(step, pack(result.state, result.state.in_flight()))
+            self._keep(step, pack(result.state))
         self._arrive(step, result.state)
         return result
 
@@ -99,30 +95,17 @@ class History:
         """Return the result of an action without recording it. Raises CannotStep."""
         return self._apply(self.step + 1, self.state, action)
 
-    def run(self, schedule: FairSchedule | RandomSchedule, steps: int) -> int:
-        """Run a schedule for up to `steps` steps, without caching states, and return the steps
-        taken.
-        """
-        batch: DeliveryBatch | None = None
-        done = wait = 0
+    def run(self, schedule: Schedule, steps: int) -> int:
+        """Run a schedule for up to `steps` steps, and return the number taken."""
+        done = 0
         try:
-            while done < steps and (action := schedule.next(batch or self.state)) is not None:
-                if batch is None and self.step == self.branch.tip and self.step >= wait:
-                    batch = begin_batch(self.state, self._monitor)
+            while done < steps and (action := schedule.next(self.state)) is not None:
+                self.do(action)
                 done += 1
-                if batch is None:
-                    self.do(action)
-                elif not self._apply_in_batch(batch, action):
-                    wait = batch.pause()
-                    self._end_batch(batch)
-                    batch = None
-                    self.do(action)
         except BaseException:  # such as Ctrl-C in the middle of a step; keep the finished steps
             del self.branch.ran[len(self.branch.codes) :]
-            self._restore(self.branch.tip)
+            self._cache[self.step] = self.state
             raise
-        if batch is not None:
-            self._end_batch(batch)
         return done
 
     def again(self) -> Transition | None:
@@ -262,45 +245,11 @@ class History:
         armed = advance(before or self.at(step - 2), Crash(action.pid, action.after), self._monitor)
         return advance(armed.state, self.action(step - 1), self._monitor)
 
-    def _apply_in_batch(self, batch: DeliveryBatch, action: SessionAction) -> bool:
-        """Apply an action within a batch. Return False if it is not a simple delivery."""
-        if (
-            type(action) is not MessageAction
-            or action.verb != "deliver"
-            or not batch.deliver(action.key)
-        ):
-            return False
-        self.branch.ran.append(self._numbers[batch.ran])
-        self.branch.codes.append(action.key * len(VERBS) + _DELIVER)
-        if batch.step >= self._due and self._is_due(batch.step, batch.flights):
-            self._keep(batch.step, batch.checkpoint())
-        return True
-
-    def _end_batch(self, batch: DeliveryBatch) -> None:
-        """End a batch and move to its final state."""
-        if batch.step != self.step:
-            self._cache.clear()
-            self._arrive(batch.step, batch.state())
-
     def _forward(self, step: int, state: State, last: int) -> State:
-        """Replay from `step` to `last` on the current branch, using batches where possible."""
-        before: State | None = None
-        batch: DeliveryBatch | None = None
-        wait = 0
-        codes = pairwise([*self.codes(step, last), 0])
-        for i, (code, following) in enumerate(codes, step + 1):
-            cut_short = following < 0 and isinstance(self.decode(following), CrashInStep)
-            if code >= 0 and code % len(VERBS) == _DELIVER and not cut_short:
-                if batch is None and i >= wait:
-                    batch = begin_batch(state, self._monitor)
-                if batch is not None and batch.deliver(code // len(VERBS)):
-                    continue
-            if batch is not None:
-                wait = batch.pause()
-                before, state, batch = None, batch.state(), None
-            result = self._apply(i, state, self.decode(code), before)
-            before, state = state, result.state
-        return state if batch is None else batch.state()
+        """Return the state after `last`, replayed from `state`, which is that after `step`."""
+        for _, result in self._follow(step, state, last):
+            state = result.state
+        return state
 
     def codes(self, first: int, last: int) -> array[int]:
         """Return the encoded actions of the steps after `first` up to `last`. See `decode`."""

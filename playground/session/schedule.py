@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from random import Random
-from typing import Any, Protocol
+from typing import Protocol
 
 from playground.core import Crash, Elapse, Fire, Recover, SetClock, Tick, World, undeliverable
 from playground.core.assumptions import unsent
 from playground.core.choices import options
 from playground.core.crash_bounds import Crashes, budget_of, budgets
 from playground.core.enabled import capacity_block, next_inputs, until_due
-from playground.core.world import WorldView
 from playground.protocol import Instant, Pid, Timer
 from playground.session.state import InFlightMessage, State
 from playground.session.transitions import MessageAction, SessionAction
@@ -20,33 +18,7 @@ from playground.values import Record
 OUT_OF_ORDER = "older messages are ahead of it"
 
 
-class Flights(Protocol):
-    """The messages in flight, by key."""
-
-    def get(self, key: int, /) -> InFlightMessage | None: ...
-    def __getitem__(self, key: int, /) -> InFlightMessage: ...
-    def __contains__(self, key: Any, /) -> bool: ...
-
-
-class Present(Protocol):
-    """The part of a State that schedules read."""
-
-    @property
-    def world(self) -> WorldView: ...
-    @property
-    def step(self) -> int: ...
-    @property
-    def flights(self) -> Flights: ...
-    @property
-    def keys(self) -> int: ...
-    @property
-    def fired(self) -> Mapping[tuple[Pid, Timer], int]: ...
-    @property
-    def ticked(self) -> int: ...
-    def in_flight(self) -> list[InFlightMessage]: ...
-
-
-def why_not(state: Present, flight: InFlightMessage) -> str | None:
+def why_not(state: State, flight: InFlightMessage) -> str | None:
     """Return why a message can't be delivered now, or None if it can."""
     if flight.held:
         return "it is held"
@@ -54,12 +26,12 @@ def why_not(state: Present, flight: InFlightMessage) -> str | None:
     bars = world.down or world.cuts or world.choosing or world.rules.model.capacity
     if bars and (why := undeliverable(world, envelope)):
         return why
-    if isinstance(world, World) and not world.network.is_next(envelope):
+    if not world.network.is_next(envelope):
         return f"{OUT_OF_ORDER} on {envelope.src}>{envelope.dst}"
     return None
 
 
-def flows(world: WorldView) -> bool:
+def flows(world: World) -> bool:
     """Check whether every message that is not held can be delivered."""
     model = world.rules.model
     return not (world.down or world.cuts or world.choosing or model.fifo or model.capacity)
@@ -84,11 +56,11 @@ class FairSchedule:
         self._next: int | None = None  # the first key that has not been examined
         self._bars: object = None  # the crashes and cuts when `_stuck` was last examined
 
-    def next(self, state: Present) -> SessionAction | None:
+    def next(self, state: State) -> SessionAction | None:
         action = self.pending(state)
         return when_idle(state) if action is None else action
 
-    def pending(self, state: Present) -> SessionAction | None:
+    def pending(self, state: State) -> SessionAction | None:
         """Return what happens without time passing: a choice, a client's input, or a delivery."""
         if state.world.choosing:
             return drawn(state.world, Random(f"{self.seed} {state.step}").random())
@@ -117,14 +89,14 @@ class FairSchedule:
         return None
 
 
-def drawn(world: WorldView, lot: float) -> Fire:
+def drawn(world: World, lot: float) -> Fire:
     """Pick an option of the first pending choice, using a random number `lot` in [0, 1)."""
     every = options(world)
     first = [(pid, o) for pid, o in every if (pid, o.path) == (every[0][0], every[0][1].path)]
     return Fire(*first[int(lot * len(first))])
 
 
-def enabled_timers(state: Present) -> list[tuple[Pid, Timer]]:
+def enabled_timers(state: State) -> list[tuple[Pid, Timer]]:
     """Return the timers that may fire, least recently fired first.
 
     That is every set timer; with clocks, only those that are due; in rounds, each once per round.
@@ -134,13 +106,13 @@ def enabled_timers(state: Present) -> list[tuple[Pid, Timer]]:
         timers = frozenset(t for t in timers if time.is_due(*t))
     elif state.world.rules.model.timing == "rounds":
         timers = frozenset(t for t in timers if state.fired.get(t, 0) <= state.ticked)
-    if state.world.rules.model.capacity is not None and isinstance(state.world, World):
+    if state.world.rules.model.capacity is not None:
         world = state.world
         timers = frozenset(t for t in timers if capacity_block(world, Fire(*t)) is None)
     return sorted(timers, key=lambda t: (state.fired.get(t, 0), repr(t)))
 
 
-def when_idle(state: Present) -> SessionAction | None:
+def when_idle(state: State) -> SessionAction | None:
     """Return the action for when no message is deliverable: fire a timer, end the round, or advance
     time to the next deadline. Return None if nothing can happen.
     """
@@ -178,7 +150,7 @@ class FaultSource:
         """Advance the random generator as if `lots` numbers had been drawn, each of 64 bits."""
         self._bits(64 * lots)
 
-    def of_node(self, state: Present) -> SessionAction | None:
+    def of_node(self, state: State) -> SessionAction | None:
         """Draw a crash or a recovery, or None."""
         odds, world = self.odds, state.world
         if not odds.crashes or self.draw() > 0.1:
@@ -197,12 +169,11 @@ class FaultSource:
         self._crashes[budget[pid]] -= 1
         return Crash(pid)
 
-    def of_time(self, state: Present) -> SessionAction | None:
+    def of_time(self, state: State) -> SessionAction | None:
         """Draw an early advance of time or a clock rate change, within the model, or None."""
         world = state.world
         if world.time is None or self.draw() > 0.3:
             return None
-        assert isinstance(world, World), "batches do not support clocks"
         drift = world.rules.model.drift
         if drift and self.draw() < 0.3:
             pid = world.rules.pids[self.below(len(world.rules.pids))]
@@ -210,7 +181,7 @@ class FaultSource:
         by = until_due(world)
         return Elapse(by * Instant(1 + self.below(2), 2)) if by else None
 
-    def of_message(self, state: Present, key: int) -> SessionAction:
+    def of_message(self, state: State, key: int) -> SessionAction:
         """Draw whether a deliverable message is delivered, dropped or duplicated."""
         if state.world.rules.accesses(state.flights[key].envelope):
             return MessageAction("deliver", key)
@@ -262,7 +233,7 @@ class RandomSchedule:
         self._drawn = -1  # the key that was drawn last; no other is missing from the list
         self._open = 0  # the number of entries that are not STUCK
 
-    def next(self, state: Present) -> SessionAction | None:
+    def next(self, state: State) -> SessionAction | None:
         source, world = self._source, state.world
         if world.choosing:
             return drawn(world, source.draw())
@@ -283,7 +254,7 @@ class RandomSchedule:
             return source.of_message(state, key)
         return MessageAction("deliver", key)
 
-    def _draw(self, state: Present) -> int | None:
+    def _draw(self, state: State) -> int | None:
         """Draw the key of a deliverable message, or None if there is none."""
         keys, flights, draw = self._keys, state.flights, self._source.draw
         world = state.world
@@ -313,7 +284,7 @@ class RandomSchedule:
         self._drawn = key
         return None if key == STUCK else key
 
-    def _look(self, state: Present, forever: bool) -> None:
+    def _look(self, state: State, forever: bool) -> None:
         """Add newly sent messages to the list from which deliveries are drawn.
 
         If `forever` is set, undeliverable messages will stay so, and are listed as STUCK.
@@ -332,7 +303,7 @@ class RandomSchedule:
         self._open += len(new) - new.count(STUCK)
 
 
-def stays(world: WorldView) -> bool:
+def stays(world: World) -> bool:
     """Check whether, in this model, only a recovery or a heal can unblock a blocked message.
 
     This is false with FIFO links, rounds, bounded delays or bounded link capacity.

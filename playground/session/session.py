@@ -30,7 +30,7 @@ from playground.protocol import Map, Model, Property
 from playground.session.bivalence import BivalentSchedule
 from playground.session.branch import Branch
 from playground.session.events import StepRecord, step_record
-from playground.session.history import LAST, History, gc_paused
+from playground.session.history import History, gc_paused
 from playground.session.live import LiveSchedule, Steady
 from playground.session.resolve import Resolver
 from playground.session.schedule import (
@@ -364,12 +364,7 @@ class Session:
         """Run a schedule for up to `steps` steps, and return the number taken."""
         self._last_run = None
         with gc_paused():
-            done = 0
-            if isinstance(schedule, FairSchedule | RandomSchedule) and steps > LAST:
-                done = self.history.run(schedule, steps - LAST)
-            while done < steps and (action := schedule.next(self.state)) is not None:
-                self.history.do(action)
-                done += 1
+            done = self.history.run(schedule, steps)
         self._last_run = schedule, self.state
         return done
 

@@ -40,15 +40,11 @@ def test_a_clean_search_is_complete_and_says_what_it_never_tried(cli: Cli) -> No
     assert "agreement" in idle.json["never_judged"]
 
 
-@pytest.mark.slow
-def test_a_fast_search_reports_the_odds_that_it_missed_something(cli: Cli) -> None:
-    exact = cli("search", *SMALL, "--json").json
-    ran = cli("search", *SMALL, "--fast", "--json")
-    assert (ran.json["states"], ran.json["verdict"]) == (exact["states"], "complete")
-    assert "odds_of_a_miss" not in exact and 0 < ran.json["odds_of_a_miss"] < 1e-9
-    assert "the odds of a missed state:" in cli("search", *SMALL, "--fast").out
-    rounds = cli("search", "synchronous/flood_set", "--fast")
-    assert "The fast search can't handle rounds" in rounds.out
+def test_the_flag_fast_is_accepted_and_changes_nothing(cli: Cli) -> None:
+    tiny = ("search", "paxos", "--set", "acceptors=1", "--json")
+    plain, fast = (cli(*tiny, *flag).json for flag in ((), ("--fast",)))
+    timed = {"seconds": 0, "states_per_s": 0}
+    assert fast | timed == plain | timed and fast["complete"]
 
 
 def test_a_violation_is_reported_step_by_step(cli: Cli) -> None:
@@ -389,7 +385,7 @@ def test_it_starts_as_fast_as_a_list() -> None:
     """Slow imports are deferred until they are needed."""
     code = (
         "import sys; from playground.cli.run import run; run(['search', '--help']); "
-        "print(sorted({'textual', 'rich', 'numpy', 'distributed',"
+        "print(sorted({'textual', 'rich', 'distributed',"
         " 'playground.model_checker.engine'} & set(sys.modules)))"
     )
     ran = subprocess.run(
@@ -399,9 +395,8 @@ def test_it_starts_as_fast_as_a_list() -> None:
     assert ran.stdout.splitlines()[-1] == "[]"
 
 
-@pytest.mark.parametrize("option", [("--symmetry", "Acceptor"), ("--fast",)])
-def test_walks_refuse_what_they_have_no_use_for(cli: Cli, option: tuple[str, ...]) -> None:
-    ran = cli("search", "paxos", "--walks", "5", *option)
+def test_walks_refuse_symmetry(cli: Cli) -> None:
+    ran = cli("search", "paxos", "--walks", "5", "--symmetry", "Acceptor")
     assert ran.status == 2 and "can't be combined with random walks" in ran.err
 
 

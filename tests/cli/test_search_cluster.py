@@ -112,7 +112,6 @@ def test_coverage_gaps_are_reported_from_a_cluster(cli: Cli, cluster: str) -> No
             "'nowhere' is not the address of a cluster; one looks like tcp://",
         ),
         (("--cluster", "{closed}"), "no Dask scheduler answers at {closed}; start one with"),
-        (("--cluster", "{closed}", "--fast"), "leave out either fast or the cluster"),
         (("--cluster", "{closed}", "--symmetry", "Acceptor"), "leave out the symmetry"),
         (("--cluster", "{closed}", "--property", "chosen"), "leave out the cluster"),
     ],

@@ -185,7 +185,6 @@ def test_a_property_without_a_top_level_name_cannot_be_sent(cluster: str) -> Non
         ("nowhere", {}, "'nowhere' is not the address of a cluster; one looks like tcp://"),
         ("{closed}", {}, "no Dask scheduler answers at {closed}; start one with"),
         ("{closed}", {"symmetry": "Acceptor"}, "leave out the symmetry"),
-        ("{closed}", {"fast": True}, "leave out either fast or the cluster"),
     ],
 )
 def test_an_invalid_address_gives_a_one_sentence_error(

@@ -38,9 +38,8 @@ def test_each_copy_is_listed_with_sender_and_receiver() -> None:
 @pytest.mark.parametrize("faults", [Faults(), Faults(drops=1), Faults(duplicates=1)])
 def test_a_search_sees_the_same_messages_as_the_core(faults: Faults) -> None:
     fails = bool(faults.drops or faults.duplicates)
-    for fast in (False, True):
-        found = run(begun(), [CONSERVED], faults, fast=fast)
-        assert (found.violation is not None) == fails
+    found = run(begun(), [CONSERVED], faults)
+    assert (found.violation is not None) == fails
     plain = explore(begun(), [CONSERVED], faults)
     assert (plain.violation is not None) == fails
     if not fails:

@@ -291,7 +291,7 @@ def test_where_messages_pile_up_a_seek_replays_no_more_than_a_third_of_the_run()
 @given(CHOICES)
 def test_a_checkpoint_holds_the_whole_state(choices: list[tuple[str, int]]) -> None:
     for state in wander(history(), choices):
-        assert pack(state, state.in_flight()).state() == state
+        assert pack(state).state() == state
 
 
 def test_in_fifo_worlds_a_checkpoint_keeps_the_order_of_links() -> None:
@@ -299,7 +299,7 @@ def test_in_fifo_worlds_a_checkpoint_keeps_the_order_of_links() -> None:
     for line in ("ask p1 Propose value=A", "fire p1 Retry", "duplicate m1", "fire p1 Retry"):
         paxos.say(line)
     state = paxos.state
-    again = pack(state, state.in_flight()).state()
+    again = pack(state).state()
     assert again == state
     assert list(again.world.network) == list(state.world.network)
 

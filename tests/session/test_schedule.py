@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from playground.catalog.catalog import names
+from playground.catalog.catalog import load, names
 from playground.core import CannotStep, Crash, Cut, Fire, begin
 from playground.core.client_programs import client
 from playground.core.enabled import next_inputs
@@ -31,7 +31,6 @@ from playground.session.schedule import (
 )
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction, start
-from tests.session.test_fast_delivery import protocol
 
 STEPS = 120
 
@@ -96,7 +95,7 @@ class Oldest:
 
 def troubled(name: str, random: Random, fifo: bool) -> History:
     """Return a run in which many messages are stuck, or soon will be. It checks no properties."""
-    given, monitor = protocol(name), Monitor((), ())
+    given, monitor = load(name), Monitor((), ())
     nodes = given.setup({})
     model = given.model(nodes)
     world = begin(nodes, replace(model, links=(*model.links, "fifo")) if fifo else model)

@@ -101,14 +101,12 @@ class Cluster:
 
 
 @contextmanager
-def connect(address: str, symmetry: str = "", fast: bool = False) -> Iterator[Cluster]:
-    """Connect to the scheduler at `address`. Raises SearchError if there is none, or if an option
-    works only in a single process.
+def connect(address: str, symmetry: str = "") -> Iterator[Cluster]:
+    """Connect to the scheduler at `address`. Raises SearchError if there is none, or if `symmetry`
+    is set, which works only in a single process.
     """
     if symmetry:
         raise SearchError("symmetry reduction needs a single process; leave out the symmetry")
-    if fast:
-        raise SearchError("a fast search runs in one process; leave out either fast or the cluster")
     try:
         dask: Any = import_module("distributed")
     except ImportError as error:

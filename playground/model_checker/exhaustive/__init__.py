@@ -1,1 +1,1 @@
-"""Breadth-first exploration, on integers or on numpy arrays."""
+"""The breadth-first search, and the coverage that it reached."""

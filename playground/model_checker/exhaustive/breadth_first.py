@@ -70,19 +70,10 @@ class Search:
         self.broken: Broken | None = None
         self.stopped: Bound | None = None
         self.prover: Prover | None = None
-        self.set_up()
-
-    def set_up(self) -> None:
-        """Initialise a subclass's own state."""
 
     @property
     def states(self) -> int:
         return len(self.seen)
-
-    @property
-    def odds(self) -> float | None:
-        """The probability that a world was missed; None for an exact search."""
-        return None
 
     def run(self) -> Result:
         with without_gc():
@@ -104,7 +95,6 @@ class Search:
             transitions=self.transitions,
             depth=self.depth,
             frontier=self.frontier,
-            odds=self.odds,
             seconds=time.monotonic() - self.clock,
             calls=self.space.behaviour.calls,
             stopped=None if violation else self.stopped,
@@ -183,7 +173,7 @@ class Search:
         if self.space.remembered > MAX_CACHED:
             self.space.forget()
         for node in self.space.behaviour.uncacheable(self.states):
-            self.stop_caching(node)
+            (self.symmetry or self.space).stop_caching(node)
 
     def _check_bounds(self) -> None:
         bounds, now = self.bounds, time.monotonic() - self.clock
@@ -214,10 +204,6 @@ class Search:
             self.stopped = "proof"
         elif crowded():
             prover.give_up("it needs more memory")
-
-    def stop_caching(self, node: int) -> None:
-        """Stop caching the transitions of a node whose states rarely repeat."""
-        (self.symmetry or self.space).stop_caching(node)
 
     def bytes(self) -> int:
         """Estimate the memory that the stored worlds use."""

@@ -87,37 +87,20 @@ class Memo(dict[int, int]):
         return found
 
 
-WORD = 64
-
 Table = list[tuple[int, StepCache]]
 Seen = dict[int, int | None]
 
 
 class Bits:
-    """An allocator of bit fields. No field of up to 64 bits crosses a 64-bit word boundary.
-
-    starts  the offsets of the fields, in order
-    """
+    """An allocator of bit fields."""
 
     def __init__(self) -> None:
         self.used = 0
-        self.starts: list[int] = []
-        self._widths: dict[int, int] = {}
 
     def field(self, width: int) -> int:
         """Allocate a field, and return its offset."""
-        if self.used % WORD + width > WORD:
-            self.used += -self.used % WORD
-        at = self.used
-        if width:
-            self.starts.append(at)
-            self._widths[at] = width
         self.used += width
-        return at
-
-    def width(self, at: int) -> int:
-        """Return the width of the field at this offset."""
-        return self._widths[at]
+        return self.used - width
 
 
 class _Slot(NamedTuple):

@@ -64,16 +64,6 @@ class Checks:
         for p in self._between.members:
             self._pair(p, space.first, space.first)
 
-    @property
-    def read(self) -> int:
-        """The bits that state properties have read."""
-        return self._always.read | self._goals.read
-
-    @property
-    def of_steps(self) -> bool:
-        """Whether there is a step (`between`) property."""
-        return bool(self._between.members)
-
     def worlds(self, worlds: Sequence[int]) -> Broken | None:
         """Return the first violation in these worlds, if any."""
         broken = self._ask(self._always, worlds)
