@@ -6,11 +6,13 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, TypeVar, overload
 
 from playground.core.errors import MeasureFailed, PropertyFailed
+from playground.core.network import Envelope
 from playground.core.step import Step
+from playground.core.system import SystemView
 from playground.core.world import World, in_flight_indices
 from playground.protocol import Instant, Pid, Property, Role, Verdict
 from playground.protocol.measures import Measure, Number
-from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
+from playground.protocol.observations import InFlight, Observation, granted
 from playground.protocol.roles import compared
 from playground.values import Record
 
@@ -131,7 +133,7 @@ class _Nodes(Sequence[R]):
         return isinstance(other, Sequence) and list(self) == list(other)
 
 
-class _Watched:
+class _Watched(SystemView):
     """A view of a world that records which roles a property reads."""
 
     __slots__ = ("_read", "_sees", "_world", "tampered")
@@ -144,30 +146,29 @@ class _Watched:
         self._read = read
         self._sees = sees
 
-    def all(self, role: type[R]) -> Sequence[R]:
-        return _Nodes(self._world.all(role), role, self._read)
+    def members(self, role: type[R]) -> list[R]:
+        return self._world.members(role)
 
-    def up(self, role: type[R]) -> Sequence[R]:
-        return _Nodes(self._world.up(role), role, self._read)
+    def crashed(self, role: type[Role]) -> frozenset[Pid]:
+        return self._world.down
 
-    def correct(self, role: type[R]) -> Sequence[R]:
-        return _Nodes(self._world.correct(role), role, self._read)
+    def traitors(self) -> frozenset[Pid]:
+        return self._world.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
         self._read.add(_Clocks)
         return self._world.local_time(pid)
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._sees)
-        return self._world.seen(observation)
+        return self._world.recorded(observation)
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
-        granted(trace, self._sees)
-        return self._world.told(trace)
-
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+    def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
         granted(messages, self._sees)
-        return self._world.in_flight(messages)
+        return self._world.network
+
+    def _result(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+        return _Nodes(nodes, role, self._read)
 
 
 class Monitor:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 
 from playground.core.errors import NotEnabled
@@ -32,6 +32,11 @@ class Envelope(Record, cache_hash=True):
 def _rank(envelope: Envelope) -> tuple[str, str, str, bool, str, Instant]:
     src, dst, message = envelope.src, envelope.dst, repr(envelope.message)
     return src, dst, message, envelope.genuine, dotted(envelope.path), envelope.at or Instant(0)
+
+
+def in_order(envelopes: Iterable[Envelope], fifo: bool) -> list[Envelope]:
+    """Sort envelopes as a network yields them. On FIFO links, each link keeps its order."""
+    return sorted(envelopes, key=(lambda e: (e.src, e.dst)) if fifo else _rank)
 
 
 class Bag(Record):

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from typing import Any, TypeVar
 
 from playground.core.clocks import Time
 from playground.core.network import Envelope, Link, Network
+from playground.core.system import SystemView
 from playground.protocol import Input, Model, Pid, Role, Signed, Timer
-from playground.protocol.observations import F, InFlight, M, Observation, Trace
+from playground.protocol.observations import InFlight, Observation
 from playground.protocol.roles import stack
 from playground.values import Instant, Map, Record
 
@@ -40,7 +41,7 @@ def in_flight_indices(observed: Iterable[Observation[Any]]) -> list[int]:
     return [i for i, o in enumerate(observed) if isinstance(o, InFlight)]
 
 
-class World(Record, cache_hash=True):
+class World(SystemView, Record, cache_hash=True):
     rules: Rules
     nodes: Map[Pid, Role]
     network: Network
@@ -56,7 +57,7 @@ class World(Record, cache_hash=True):
     programs: Map[Pid, Program] = Map()
     tampered: bool = False  # a message was forged or edited, or a node runs a Byzantine strategy
 
-    def all(self, role: type[R]) -> Sequence[R]:
+    def members(self, role: type[R]) -> list[R]:
         found: list[R] = []
         nodes = self.nodes
         for pid in self.rules.pids:
@@ -67,28 +68,22 @@ class World(Record, cache_hash=True):
                 found.append(node)
         return found
 
-    def up(self, role: type[R]) -> Sequence[R]:
-        return [node for node in self.all(role) if node.pid not in self.down]
+    def crashed(self, role: type[Role]) -> frozenset[Pid]:
+        return self.down
 
-    def correct(self, role: type[R]) -> Sequence[R]:
-        return [node for node in self.all(role) if node.pid not in self.corrupt]
+    def traitors(self) -> frozenset[Pid]:
+        return self.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
         if self.time is None:
             raise AttributeError(f"{pid} has no clock: timing is not timed")
         return self.time.local(pid)
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
-        facts: frozenset[tuple[Pid, F]] = self.ghosts[self.rules.observed.index(observation)]
-        return facts
+    def recorded(self, observation: Observation[Any]) -> Any:
+        return self.ghosts[self.rules.observed.index(observation)]
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
-        events: tuple[tuple[Pid, F], ...] = self.ghosts[self.rules.observed.index(trace)]
-        return events
-
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        kind = messages.kind
-        return [(e.src, e.dst, e.message) for e in self.network if isinstance(e.message, kind)]
+    def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
+        return self.network
 
     @property
     def fuses(self) -> Map[Pid, int]:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from threading import RLock
 from typing import Any, TypeVar
 
+from playground.core.network import Envelope, in_order
+from playground.core.system import SystemView
 from playground.model_checker.errors import PropertyRaised
 from playground.model_checker.packed.space import Space
 from playground.protocol import Instant, Pid, Property, Role, Verdict
-from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
+from playground.protocol.observations import InFlight, Observation, Trace, granted
 
 R = TypeVar("R", bound=Role)
 
@@ -70,7 +72,7 @@ def watching() -> Iterator[set[Field]]:
             del Role.__getattribute__
 
 
-class View:
+class View(SystemView):
     """The `System` of a packed world. `read` accumulates the bits that are accessed."""
 
     def __init__(self, space: Space, world: int, sees: tuple[Observation[Any], ...]) -> None:
@@ -80,16 +82,15 @@ class View:
         self._space = space
         self._world = world
 
-    def all(self, role: type[R]) -> Sequence[R]:
+    def members(self, role: type[R]) -> list[R]:
         return [node for node, _ in self._parts(role)]
 
-    def up(self, role: type[R]) -> Sequence[R]:
+    def crashed(self, role: type[Role]) -> set[Pid]:
         _NOTES.fields.add(DOWN)
-        return [node for node, down in self._parts(role) if not down]
+        return {node.pid for node, down in self._parts(role) if down}
 
-    def correct(self, role: type[R]) -> Sequence[R]:
-        corrupt = self._space.start.corrupt
-        return [node for node, _ in self._parts(role) if node.pid not in corrupt]
+    def traitors(self) -> frozenset[Pid]:
+        return self._space.start.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
         _NOTES.fields.add(CLOCK)
@@ -101,10 +102,13 @@ class View:
             raise AttributeError(f"{pid} has no clock: timing is not timed")
         return clock.shows(now)
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._sees)
         space = self._space
         k = space.behaviour.place(observation)
+        if isinstance(observation, Trace):
+            self.read |= space.history
+            return space.traced(self._world)[k]
         self.read |= space.all_ghosts
         parts, rest = [], self._world & space.all_ghosts
         while rest:  # in a large cluster, most nodes have no facts
@@ -113,22 +117,11 @@ class View:
             rest &= ~space.ghosts[i].mask
         return frozenset().union(*parts)
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
-        granted(trace, self._sees)
-        space = self._space
-        self.read |= space.history
-        return space.traced(self._world)[space.behaviour.place(trace)]
-
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
-        """Return the messages of this type in flight. The read set gains the whole network,
-        including messages that the search has not encountered yet.
-        """
+    def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
+        """The read set gains the whole network, including messages that are not yet known."""
         granted(messages, self._sees)
         self.read |= self._space.traffic
-        kind, contents = messages.kind, self._space.network.contents(self._world)
-        found = [(e.src, e.dst, e.message) for e in contents if isinstance(e.message, kind)]
-        ordered = self._space.fifo  # keep each FIFO link's order
-        return sorted(found, key=lambda each: each[:2] if ordered else repr(each))
+        return in_order(self._space.network.contents(self._world), self._space.fifo)
 
     def _parts(self, role: type[R]) -> list[tuple[R, bool]]:
         """Return the nodes and layers of a role, each with whether its node is down."""

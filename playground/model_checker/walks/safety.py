@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable
 from typing import Any, NamedTuple, TypeVar
 
 from playground.core import Envelope
+from playground.core.network import in_order
+from playground.core.system import SystemView
 from playground.model_checker.errors import SearchError
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Instant, Pid, Property, Role
-from playground.protocol.observations import F, InFlight, M, Observation, Trace, granted
+from playground.protocol.observations import InFlight, Observation, granted
 
 R = TypeVar("R", bound=Role)
 
@@ -119,7 +121,7 @@ class Checker:
         self._local_steps |= steps
 
 
-class _View:
+class _View(SystemView):
     """A snapshot as the `System` that a property takes."""
 
     def __init__(self, check: Check, state: Snapshot) -> None:
@@ -127,14 +129,14 @@ class _View:
         self._state = state
         self.tampered = state.tampered
 
-    def all(self, role: type[R]) -> Sequence[R]:
+    def members(self, role: type[R]) -> list[R]:
         return [node for node, _ in self.parts(role)]
 
-    def up(self, role: type[R]) -> Sequence[R]:
-        return [node for node, down in self.parts(role) if not down]
+    def crashed(self, role: type[Role]) -> set[Pid]:
+        return {node.pid for node, down in self.parts(role) if down}
 
-    def correct(self, role: type[R]) -> Sequence[R]:
-        return [node for node, _ in self.parts(role) if node.pid not in self._state.corrupt]
+    def traitors(self) -> frozenset[Pid]:
+        return self._state.corrupt
 
     def local_time(self, pid: Pid) -> Instant:
         self._check.reads_nodes = self._check.reads_time = True
@@ -145,22 +147,13 @@ class _View:
             raise AttributeError(f"{pid} has no clock: timing is not timed")
         return clock.shows(now)
 
-    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+    def recorded(self, observation: Observation[Any]) -> Any:
         granted(observation, self._check.property.sees)
-        facts: frozenset[tuple[Pid, F]] = self._state.ghosts[self._check.places[observation]]
-        return facts
+        return self._state.ghosts[self._check.places[observation]]
 
-    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
-        granted(trace, self._check.property.sees)
-        events: tuple[tuple[Pid, F], ...] = self._state.ghosts[self._check.places[trace]]
-        return events
-
-    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+    def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
         granted(messages, self._check.property.sees)
-        network = type(self._check.behaviour.start.network)()  # for the order of a World
-        for envelope in self._state.network:
-            network = network.put(envelope)
-        return [(e.src, e.dst, e.message) for e in network if isinstance(e.message, messages.kind)]
+        return in_order(self._state.network, self._check.behaviour.start.rules.model.fifo)
 
     def parts(self, role: type[R]) -> list[tuple[R, bool]]:
         self._check.reads_nodes = True

@@ -1,0 +1,70 @@
+"""The `System` that properties, measures and pictures read, however the state is stored."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence, Set
+from typing import Any, TypeVar
+
+from playground.core.network import Envelope
+from playground.protocol import Pid, Role
+from playground.protocol.observations import F, InFlight, M, Observation, Trace
+
+R = TypeVar("R", bound=Role)
+
+
+class SystemView:
+    """Answers the queries of a `System` from five primitives, which a subclass supplies.
+
+    Sessions, exhaustive searches and random runs store states differently, and each records what a
+    property reads in order to cache its verdict. They share this class so that a property gets the
+    same answers from all of them.
+    """
+
+    __slots__ = ()
+
+    def all(self, role: type[R]) -> Sequence[R]:
+        return self._result(role, self.members(role))
+
+    def up(self, role: type[R]) -> Sequence[R]:
+        down = self.crashed(role)
+        return self._result(role, [n for n in self.members(role) if n.pid not in down])
+
+    def correct(self, role: type[R]) -> Sequence[R]:
+        traitors = self.traitors()
+        return self._result(role, [n for n in self.members(role) if n.pid not in traitors])
+
+    def seen(self, observation: Observation[F]) -> frozenset[tuple[Pid, F]]:
+        facts: frozenset[tuple[Pid, F]] = self.recorded(observation)
+        return facts
+
+    def told(self, trace: Trace[F]) -> tuple[tuple[Pid, F], ...]:
+        events: tuple[tuple[Pid, F], ...] = self.recorded(trace)
+        return events
+
+    def in_flight(self, messages: InFlight[M]) -> Sequence[tuple[Pid, Pid, M]]:
+        kind, envelopes = messages.kind, self.envelopes(messages)
+        return [(e.src, e.dst, e.message) for e in envelopes if isinstance(e.message, kind)]
+
+    def members(self, role: type[R]) -> list[R]:
+        """Return the nodes and layers of a role, in setup order."""
+        raise NotImplementedError
+
+    def crashed(self, role: type[Role]) -> Set[Pid]:
+        """Return a set of crashed nodes that includes all those of this role."""
+        raise NotImplementedError
+
+    def traitors(self) -> frozenset[Pid]:
+        """Return the corrupted nodes."""
+        raise NotImplementedError
+
+    def recorded(self, observation: Observation[Any]) -> Any:
+        """Return the facts of an observation, or the events of a trace."""
+        raise NotImplementedError
+
+    def envelopes(self, messages: InFlight[Any]) -> Iterable[Envelope]:
+        """Return all envelopes in flight, in a network's order, to a reader of `messages`."""
+        raise NotImplementedError
+
+    def _result(self, role: type[R], nodes: list[R]) -> Sequence[R]:
+        """Return the answer to a query for nodes. A subclass may wrap it to record reads."""
+        return nodes
