@@ -5,8 +5,10 @@ from __future__ import annotations
 import gc
 import logging
 import os
-from collections import Counter
+import re
+from collections import defaultdict
 from collections.abc import Iterator
+from hashlib import blake2b
 from pathlib import Path
 from typing import Any
 
@@ -46,62 +48,36 @@ LONG_RUNS = (
 """Coverage would make these tests two or three times as slow, and other tests cover their lines."""
 
 
-SAMPLED = {
-    "test_a_bug_is_found_as_the_page_says",
-    "test_a_forgery_breaks_what_the_page_says",
-    "test_a_monitor_agrees_with_checking_every_property",
-    "test_a_run_in_place_comes_to_the_same_as_one_by_values",
-    "test_a_safety_bug_is_found_shrunk_and_replayable",
-    "test_a_seed_draws_what_the_plain_rule_draws",
-    "test_a_showpiece_comes_about_and_leaves_no_more_than_it_says",
-    "test_a_small_search_finds_no_violation",
-    "test_a_trace_is_part_of_a_world",
-    "test_after_any_keys_the_screen_equals_a_full_redraw",
-    "test_all_of_the_narration_is_visible_or_a_key_away",
-    "test_any_other_lesson_breaks_nothing_inside_its_model",
-    "test_every_comparison_reads_well",
-    "test_every_page_is_complete",
-    "test_every_part_of_a_world_reaches_the_workers",
-    "test_every_run_is_safe",
-    "test_every_template_is_valid",
-    "test_for_every_protocol_each_packed_step_matches_the_core",
-    "test_losing_a_request_or_blocking_by_design_is_no_alarm",
-    "test_no_pattern_of_crashes_breaks_a_property",
-    "test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too",
-    "test_no_random_run_breaks_a_property_or_sends_before_it_writes",
-    "test_no_run_breaks_a_property",
-    "test_no_run_breaks_what_is_promised",
-    "test_no_traitors_that_the_model_bears_break_a_property",
-    "test_no_world_and_no_step_of_a_random_run_is_proved_impossible",
-    "test_nothing_that_one_of_four_says_breaks_a_property",
-    "test_one_arbitrary_traitor_defeats_only_three_generals_without_signatures",
-    "test_replaying_every_message_of_a_happy_run_breaks_nothing",
-    "test_requests_succeed_after_the_leader_fails",
-    "test_service_histories_and_their_mutations_agree_with_brute_force",
-    "test_state_counts_match_the_exact_search",
-    "test_state_counts_match_the_reference_search",
-    "test_the_exact_search_agrees_on_a_correct_protocol",
-    "test_the_fair_schedule_takes_the_oldest_message_that_can_be_delivered",
-    "test_the_reductions_hide_no_violation",
-    "test_the_shell_completes_commands_and_names",
-    "test_what_breaks_in_place_breaks_as_it_does_by_values",
-    "test_what_is_lost_once_is_sent_again",
-    "test_with_authentication_a_forgery_is_harmless",
-}
-"""Long sweeps, of which `make test` runs every third case and `make slow` the others."""
+CORE = ("paxos", "raft", "pbft", "two_phase_commit", "dynamo", "om", "lease_service")
+"""The protocols that every sweep covers in `make test`. The last two have rounds and clocks."""
+
+_CORE_CASE = re.compile(rf"\b({'|'.join(CORE)})\b")
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects by marker
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    cases = Counter[str]()
+    sweeps = defaultdict(list)
     for item in items:
         if any(item.path.is_relative_to(place) for place in LONG_RUNS):
             item.add_marker("no_cover")
-        name = item.name.partition("[")[0]
-        if name in SAMPLED and not item.get_closest_marker("slow"):
-            if cases[name] % 3:
-                item.add_marker("slow")
-            cases[name] += 1
+        if item.get_closest_marker("sampled") and not item.get_closest_marker("slow"):
+            sweeps[item.nodeid.partition("[")[0]].append(item)
+    for cases in sweeps.values():
+        chosen = sample([case.name for case in cases])
+        for case in cases:
+            if case.name not in chosen:
+                case.add_marker("slow")
+
+
+def sample(cases: list[str]) -> set[str]:
+    """Choose the cases of a sweep that name a core protocol, and a third of the others.
+
+    The choice depends on a case's name, so a new protocol displaces no other, and each sweep takes
+    a different third.
+    """
+    rank = {name: blake2b(name.encode(), digest_size=1).digest()[0] for name in cases}
+    chosen = {name for name in cases if _CORE_CASE.search(name) or rank[name] % 3 == 0}
+    return chosen or {min(cases, key=rank.__getitem__)}
 
 
 def pytest_collection_finish() -> None:

@@ -14,6 +14,7 @@ TOUR = ("compare", "cap_tour")
 
 
 @pytest.mark.parametrize("name", comparisons.names())
+@pytest.mark.sampled
 def test_every_comparison_reads_well(cli: Cli, name: str) -> None:
     ran = cli("compare", "--script", name)
     assert (ran.status, ran.err) == (0, "")

@@ -48,6 +48,7 @@ def test_without_authentication_one_forgery_violates_a_property(
 
 @pytest.mark.parametrize("auth", [pytest.param("mac", marks=pytest.mark.slow), "sig"])
 @pytest.mark.parametrize("protocol", list(MATRIX))
+@pytest.mark.sampled
 def test_with_authentication_a_forgery_is_harmless(
     cli: Cli, tmp_path: Path, protocol: str, auth: str
 ) -> None:

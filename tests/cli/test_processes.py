@@ -184,6 +184,7 @@ def test_a_picture_is_utf_8_whatever_the_terminal_is() -> None:
         ("playground check ./play", {"./playground/"}),
     ],
 )
+@pytest.mark.sampled
 def test_the_shell_completes_commands_and_names(words: str, found: set[str]) -> None:
     last = str(len(words.split(" ")) - 1)
     ran = process(

@@ -81,6 +81,7 @@ def test_properties_with_the_same_observations_share_a_search(cluster: str) -> N
     ],
     ids=["rounds", "time", "history"],
 )
+@pytest.mark.sampled
 def test_every_part_of_a_world_reaches_the_workers(
     cluster: str, module: ModuleType, faults: Faults, setup: dict[str, Any], depth: int | None
 ) -> None:

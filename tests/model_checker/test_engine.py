@@ -172,6 +172,7 @@ def both(instance: Instance, **options: Any) -> tuple[Report, Result]:
 
 
 @each_instance
+@pytest.mark.sampled
 def test_state_counts_match_the_reference_search(instance: Instance) -> None:
     plain, result = both(instance, exact=True)
     if plain.violation is None:
@@ -220,6 +221,7 @@ def test_two_leaders_and_three_acceptors_have_977689_states() -> None:
 
 
 @each_instance
+@pytest.mark.sampled
 def test_the_reductions_hide_no_violation(instance: Instance) -> None:
     plain, result = both(instance)
     assert (result.violation is None) == (plain.violation is None)
@@ -228,6 +230,7 @@ def test_the_reductions_hide_no_violation(instance: Instance) -> None:
 
 @pytest.mark.parametrize("told", [trace, traces])
 @each_instance
+@pytest.mark.sampled
 def test_a_trace_is_part_of_a_world(instance: Instance, told: Callable[..., Trace[Event]]) -> None:
     history = told(Input, Output)
 
@@ -328,6 +331,7 @@ EVERYTHING = Faults(
 @pytest.mark.parametrize("name", names())
 @settings(max_examples=2)
 @given(seed=st.integers(0, 2**32), exact=st.booleans())
+@pytest.mark.sampled
 def test_for_every_protocol_each_packed_step_matches_the_core(
     name: str, fifo: bool, seed: int, exact: bool
 ) -> None:

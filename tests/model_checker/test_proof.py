@@ -66,6 +66,7 @@ WALKED = {
 
 @pytest.mark.parametrize("seeds", [3, pytest.param(40, marks=pytest.mark.slow)])
 @pytest.mark.parametrize("case", WALKED)
+@pytest.mark.sampled
 def test_no_world_and_no_step_of_a_random_run_is_proved_impossible(monkeypatch, case, seeds):
     space = space_of(monkeypatch, *WALKED[case])
     sees = space.start.rules.observed
@@ -126,6 +127,7 @@ SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize("name", [slow_unless(row.states < 25, n) for n, row in SMALL.items()])
+@pytest.mark.sampled
 def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 200_000)
     usual, exact = (bugs.report_of(f"{name} {SMALL[name].options}{x}") for x in ("", " --exact"))
@@ -146,6 +148,7 @@ SIMPLEST = {row.protocol: row for row in sorted(QUICK, key=lambda row: -row.stat
     ],
     ids=lambda r: f"{r.protocol} {r.bug} {r.property}",
 )
+@pytest.mark.sampled
 def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 500_000)
     assert bugs.searched(row.protocol, row.bug, row.property, row.options).steps == row.steps
@@ -165,5 +168,6 @@ def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monke
         ("sm --set n=4", "complete"),
     ],
 )
+@pytest.mark.sampled
 def test_one_arbitrary_traitor_defeats_only_three_generals_without_signatures(generals, verdict):
     assert bugs.report_of(f"{generals} --corrupt 1 --forgeries any")["verdict"] == verdict

@@ -97,6 +97,7 @@ SLOW = [
 
 
 @pytest.mark.parametrize(("name", "setup", "lines", "faults", "worlds"), SEARCHES)
+@pytest.mark.sampled
 def test_no_run_breaks_what_is_promised(
     name: str, setup: dict[str, Any], lines: list[str], faults: Faults, worlds: int
 ) -> None:

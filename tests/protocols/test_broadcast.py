@@ -57,6 +57,7 @@ SEARCHES: list[tuple[str, dict[str, Any], str, Faults, int]] = [
 
 
 @pytest.mark.parametrize(("name", "setup", "senders", "faults", "worlds"), SEARCHES)
+@pytest.mark.sampled
 def test_no_run_breaks_what_is_promised(
     name: str, setup: dict[str, Any], senders: str, faults: Faults, worlds: int
 ) -> None:

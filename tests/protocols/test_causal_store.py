@@ -63,6 +63,7 @@ SEARCHES: list[Any] = [
 
 
 @pytest.mark.parametrize(("n", "lines", "faults", "worlds"), SEARCHES)
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(n: int, lines: list[str], faults: Faults, worlds: int) -> None:
     report = explore(played(NAME, *lines, setup={"n": n}).world, KEPT, faults)
     assert report.complete and report.violation is None

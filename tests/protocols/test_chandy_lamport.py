@@ -23,6 +23,7 @@ TWO = [("p1", cl.Pay("p2", 10)), ("p1", cl.Snapshot()), ("p2", cl.Snapshot())]
         pytest.param(TWO[:2], {"n": 2, "carried": True}, 547, id="over a transport"),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: Any, setup: dict[str, Any], states: int) -> None:
     found = search(cl, faults=Faults(timers=1), setup=setup, asks=asks)
     found.check()

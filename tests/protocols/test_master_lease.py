@@ -18,6 +18,7 @@ NAME = "replication/master_lease"
 LEADS: tuple[str, Input] = ("p1", Appoint("p1"))
 
 
+@pytest.mark.sampled
 def test_no_run_breaks_a_property() -> None:
     asks = [LEADS, ("p1", Submit("A")), ("p1", Confirm(1))]
     faults = Faults(until=Instant(9))

@@ -39,6 +39,7 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), A]
                      id="a leader that tries again", marks=pytest.mark.slow),
     ],
 )  # fmt: skip
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, states: int) -> None:
     found = search(multi_paxos, None, faults, setup={"n": n}, asks=asks)
     found.check()

@@ -117,6 +117,7 @@ TORN = replace(DOWN, crash_points=3)
         pytest.param(run_of_one(n=3), QUIET, 216, id="three in all roles"),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(start: World, faults: Faults, worlds: int) -> None:
     report = search(start, faults)
     assert report.complete and report.violation is None

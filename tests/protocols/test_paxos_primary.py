@@ -34,6 +34,7 @@ CRASH = Faults(timers=0, crashes=1, recoveries=1, crash_points=9)
         ),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, states: int) -> None:
     found = search(paxos_primary, None, faults, setup={"n": n}, asks=asks)
     found.check()

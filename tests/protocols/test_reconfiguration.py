@@ -39,6 +39,7 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), ("p2", Submit("A"))]
         ),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], options: dict[str, Any], states: int) -> None:
     setup = {"n": 2, **options}
     faults = Faults(timers=0)

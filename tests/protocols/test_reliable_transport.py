@@ -27,6 +27,7 @@ ASKS = [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b")), ("p2", Transmi
         ),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(setup: dict[str, Any], faults: Faults, states: int) -> None:
     found = search(rt, faults=faults, setup=setup, asks=ASKS)
     found.check()

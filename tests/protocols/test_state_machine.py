@@ -38,6 +38,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
                      1723, id="two leaders"),
     ],
 )  # fmt: skip
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(
     asks: list[Any], options: dict[str, Any], faults: Faults, states: int
 ) -> None:

@@ -155,6 +155,7 @@ def holds_everywhere(instance: Instance) -> None:
 
 
 @pytest.mark.parametrize("instance", FAST)
+@pytest.mark.sampled
 def test_every_run_is_safe(instance: Instance) -> None:
     holds_everywhere(instance)
 
@@ -360,6 +361,7 @@ def test_a_presumed_commit_needs_no_acks() -> None:
 
 @each_presumption
 @pytest.mark.parametrize("form", FORMS)
+@pytest.mark.sampled
 def test_replaying_every_message_of_a_happy_run_breaks_nothing(presume: str, form: str) -> None:
     if presume == "commit" and form in ("first", "unasked"):
         return  # nobody prepares unasked under presumed commit

@@ -34,6 +34,7 @@ A: tuple[str, Input] = ("p1", Submit("A"))
         pytest.param([A, ("p1", Submit("B"))], Faults(timers=0), 1413, id="two commands"),
     ],
 )
+@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], faults: Faults, states: int) -> None:
     found = search(vr, None, faults, asks=asks)
     found.check()

@@ -83,6 +83,7 @@ def writes_before_it_sends(session: Session) -> None:
 
 @each_protocol
 @each_seed
+@pytest.mark.sampled
 def test_no_random_run_breaks_a_property_or_sends_before_it_writes(name: str, seeds: range) -> None:
     for seed in seeds:
         session = asked(name)
@@ -92,6 +93,7 @@ def test_no_random_run_breaks_a_property_or_sends_before_it_writes(name: str, se
 
 @pytest.mark.parametrize("name", [n for n in names() if bound(n)])
 @each_seed
+@pytest.mark.sampled
 def test_no_traitors_that_the_model_bears_break_a_property(name: str, seeds: range) -> None:
     for seed in seeds:
         random, session = Random(seed), asked(name)
@@ -127,6 +129,7 @@ ONE_TRY = {"consensus/synod_ofcons", "coordination/logical_clocks"}
 
 
 @pytest.mark.parametrize("name", [n for n in names() if "lossy" in links(n) and n not in ONE_TRY])
+@pytest.mark.sampled
 def test_what_is_lost_once_is_sent_again(name: str) -> None:
     for steps in range(0, 8, 2):
         session = asked(name)
@@ -139,6 +142,7 @@ def test_what_is_lost_once_is_sent_again(name: str) -> None:
 
 
 @each_protocol
+@pytest.mark.sampled
 def test_replaying_every_message_of_a_happy_run_breaks_nothing(name: str) -> None:
     session = asked(name)
     if session.world.rules.model.capacity is not None:

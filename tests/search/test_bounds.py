@@ -26,6 +26,7 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
 
 
 @pytest.mark.parametrize("name", [name for name, row in searched().items() if row.states <= FEW])
+@pytest.mark.sampled
 def test_a_small_search_finds_no_violation(name: str) -> None:
     assert bounds.again(name, searched()[name].options)
 

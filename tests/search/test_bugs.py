@@ -41,6 +41,7 @@ QUICKEST = [row for row in QUICK if row.states <= 300]
 
 
 @pytest.mark.parametrize("row", QUICKEST, ids=lambda r: f"{r.protocol} {r.bug} {r.property}")
+@pytest.mark.sampled
 def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
     if not row.shortest:  # how short it gets depends on the time that there is

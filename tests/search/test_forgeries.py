@@ -23,6 +23,7 @@ QUICK = [
 
 
 @pytest.mark.parametrize("protocol", QUICK)
+@pytest.mark.sampled
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
     assert f"\n{forgeries.row(protocol)}\n" in PAGE
 

@@ -112,6 +112,7 @@ FACTS = {
 
 
 @pytest.mark.parametrize(("name", "piece"), PIECES.values(), ids=PIECES)
+@pytest.mark.sampled
 def test_a_showpiece_comes_about_and_leaves_no_more_than_it_says(
     name: str, piece: Showpiece
 ) -> None:

@@ -49,6 +49,7 @@ def sessions(name: str) -> list[Session]:
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.sampled
 def test_a_monitor_agrees_with_checking_every_property(name: str) -> None:
     seeds, unwatched = Random(name), Monitor((), ())
     right, *wrong = sessions(name)

@@ -134,12 +134,14 @@ def assert_alike(history: History, quick: Schedule, plain: Schedule) -> None:
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.sampled
 def test_a_seed_draws_what_the_plain_rule_draws(name: str) -> None:
     for history, seed, odds in trials(name):
         assert_alike(history, RandomSchedule(seed, odds), Plain(seed, odds))
 
 
 @pytest.mark.parametrize("name", names())
+@pytest.mark.sampled
 def test_the_fair_schedule_takes_the_oldest_message_that_can_be_delivered(name: str) -> None:
     for history, seed, odds in trials(name):
         fair, plain = (

@@ -275,6 +275,7 @@ async def test_an_expected_end_shows_no_warning_and_the_narration_can_be_copied(
 
 @pytest.mark.parametrize("name", comparisons.names())
 @on_screen
+@pytest.mark.sampled
 async def test_all_of_the_narration_is_visible_or_a_key_away(name: str) -> None:
     async with starting(beside(name)) as d:
         screen = d.app.screen

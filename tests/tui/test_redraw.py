@@ -64,6 +64,7 @@ class Terminal:
 
 
 @pytest.mark.parametrize(("seed", "columns", "rows"), [(0, 80, 24), (1, 120, 40)])
+@pytest.mark.sampled
 def test_after_any_keys_the_screen_equals_a_full_redraw(seed: int, columns: int, rows: int) -> None:
     child = start()
     child.expect_exact("narration")

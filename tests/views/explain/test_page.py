@@ -94,6 +94,7 @@ def test_words_and_code_that_a_docstring_marks_stay_marked() -> None:
 
 @pytest.mark.parametrize("name", names())
 @pytest.mark.parametrize("costs", ["default", pytest.param("all", marks=pytest.mark.slow)])
+@pytest.mark.sampled
 def test_every_page_is_complete(name: str, costs: str, monkeypatch: pytest.MonkeyPatch) -> None:
     if costs == "default":  # runs of the larger set-ups take most of a page's time
         monkeypatch.setattr("playground.views.explain.page._variations", lambda _: ())
