@@ -15,7 +15,7 @@ import typer.main
 from playground.catalog import scenarios
 from playground.cli.app import app
 from playground.cli.table import COMMANDS
-from playground.search.request import BOUNDS
+from playground.search.option_table import OPTIONS, screen_defaults
 from playground.text.command_help import NOTATION, SCREEN
 from playground.text.grammar import WORDS
 from playground.text.terms import TERMS
@@ -35,6 +35,13 @@ name is optional. `make docs` writes this page, and a test compares it with the 
 
 [Protocols](#protocols) · [Scenarios](#scenarios) · [Side by side](#side-by-side) ·
 [Challenges](#challenges) · [Courses](#courses)
+"""
+
+SEARCH_OPTIONS = """\
+Where the command line and the screen name an option differently, both accept both names. The screen
+allows a crash only while the model does, and limits timers only in a `search`. In Python, options
+are arguments of [`search()`](search.md#in-your-own-tests) or fields of its `Faults` and `Bounds`.
+There the time limit is 60 seconds unless `bounds` is given, and `Bounds.memory` counts bytes.
 """
 
 REFERENCE = """\
@@ -99,6 +106,18 @@ def catalog() -> str:
     return "\n".join(parts)
 
 
+def _option_rows() -> Iterator[tuple[str, ...]]:
+    defaults = screen_defaults()
+    for option in OPTIONS.values():
+        default = option.default
+        shown = f" {default}" if str(default)[:1].isdigit() else ""
+        value = defaults.get(option.screen_name)
+        value_text = "" if value is None else value
+        screen = f"`{option.screen_name}={value_text}`" if option.hint else ""
+        library = option.library and f"`{option.library}`"
+        yield f"`--{option.name}{shown.removesuffix('.0')}`", screen, library, option.help
+
+
 def reference() -> str:
     """Return the text of docs/reference.md."""
     terms = [(word, term.meaning, f"`{term.scenario}`") for word, term in sorted(TERMS.items())]
@@ -113,7 +132,10 @@ def reference() -> str:
         "These commands, and the action names in the tables below, can also be typed after `:`.\n",
         _table(("Line", "What happens"), ((f"`{line}`", told) for line, told in SCREEN)),
         f"Examples of conditions: {', '.join(f'`{condition}`' for condition in CONDITIONS)}.\n",
-        f"Searches may end with bounds: {' '.join(f'`{name}=`' for name in BOUNDS)}.\n",
+        "Searches may end with [options](#search-options), as in `search crashes=2 time=any`.\n",
+        "## Search options\n",
+        SEARCH_OPTIONS,
+        _table(("Flag, with its default", "On the screen", "In Python", "Meaning"), _option_rows()),
         "## Keys\n",
         *_keys(PLAY),
         "In the menu:\n",
@@ -196,7 +218,7 @@ def _commands() -> Iterator[str]:
 
 def _options(command: Any) -> str:
     """Return the long names of a command's options, except the common ones."""
-    names = (max(p.opts, key=len) for p in command.params if _named(p))
+    names = (name for p in command.params for name in p.opts if name.startswith("--"))
     return " ".join(f"`{name}`" for name in names if name not in _USUAL)
 
 

@@ -107,29 +107,19 @@ def _cores() -> int:
 
 
 def _print(result: FuzzResult, save: Path | None) -> None:
+    from playground.fuzz.report import describe_verdict
+
     faults = f" with {listed(result.faults)}" if result.faults else ""
     say(f"{result.session.protocol.name}, random runs{faults}.", "bold")
     say(result.summary())
     say()
+    shared.print_sentences(describe_verdict(result))
     found = result.violation
     if found is None:
-        interrupted = "Interrupted. " if result.stopped == "interrupt" else ""
-        say(
-            f"{interrupted}No violation found. Random runs do not prove that there is none.", "warn"
-        )
-        for sentence in result.coverage():
-            say(sentence, hang=2)
-        for sentence in result.complaints:
-            say(sentence, "bad", hang=2)
         return
-    say(found.headline(), "bad" if found.blame.bug else "warn")
-    say(found.assessment())
-    if found.trace:
-        how = f", {'' if found.minimal else 'partly '}shrunk and confirmed by replay"
-        say(f"Counterexample{how * found.replayable}:")
-        shared.print_run(found.trace, found.sentences)
-    else:
-        say("The starting state already shows the violation.")
+    how = f", {'' if found.minimal else 'partly '}shrunk and confirmed by replay"
+    heading = f"Counterexample{how * found.replayable}"
+    shared.print_counterexample(heading, found.trace, found.sentences)
     for hint in found.hints():
         say(hint, hang=2)
     shared.print_saved(save)

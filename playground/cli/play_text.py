@@ -18,7 +18,7 @@ from playground.text.property_names import full_titles
 from playground.text.styled_text import plain
 from playground.views.narration import narrate
 from playground.views.picture_export import captioned
-from playground.views.view import explain_violation, property_rows
+from playground.views.view import property_rows
 
 BROAD = 120
 """The width of the protocol's picture when the output is not a terminal."""
@@ -103,7 +103,7 @@ class PlaybackPrinter:
                 yield f"{text.capitalize()}: {listed(names)}."
         for row in property_rows(session, session.verdicts()):
             if row.word == "violated":
-                yield f"Violated: {titles[row.name]}, {explain_violation(row)}."
+                yield f"Violated: {titles[row.name]}, {row.blame.clause()}."
         left = session.outside()
         yield f"Outside the model: {listed(left)}." if left else "All assumptions hold."
         yield costs(cost(session.state))

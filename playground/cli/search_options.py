@@ -1,13 +1,44 @@
-"""The options of playground search."""
+"""The flags of `playground search`, most of them built from `search.option_table`."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from inspect import Parameter, signature
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any, TypeVar
 
 import typer
 
 from playground.cli import names
+from playground.search.option_table import OPTIONS, Option
+
+C = TypeVar("C", bound=Callable[..., Any])
+
+
+def make_flag(option: Option) -> Any:
+    spellings = [f"--{name}" for name in (option.name, option.alias) if name]
+    minimum = None if isinstance(option.default, str | bool) else option.minimum
+    return typer.Option(*spellings, min=minimum, metavar=option.metavar or None, help=option.help)
+
+
+def with_search_options(command: C) -> C:
+    """Replace a command's `**options` by a flag for each option in the table."""
+    declared = signature(command, eval_str=True)
+    own = [p for p in declared.parameters.values() if p.kind != p.VAR_KEYWORD]
+    flags = []
+    for option in OPTIONS.values():
+        kind: Any = int | None if option.default is None else type(option.default)
+        annotation = Annotated[kind, make_flag(option)]
+        flags.append(
+            Parameter(
+                option.name, Parameter.KEYWORD_ONLY, default=option.default, annotation=annotation
+            )
+        )
+    # Typer reads both the signature and the annotations.
+    command.__signature__ = declared.replace(parameters=[*own, *flags])  # type: ignore[attr-defined]
+    command.__annotations__ = {p.name: p.annotation for p in (*own, *flags)}
+    return command
+
 
 Target = Annotated[
     str,
@@ -25,53 +56,6 @@ Properties = Annotated[
     list[str] | None,
     typer.Option("--property", metavar="P", help="Check only this property. Repeatable."),
 ]
-Depth = Annotated[int | None, typer.Option(min=0, metavar="N", help="Maximum steps per run.")]
-States = Annotated[
-    int | None,
-    typer.Option(min=1, metavar="N", help="Stop after about N states."),
-]
-Seconds = Annotated[float, typer.Option("--time", min=0, metavar="S", help="Stop after S seconds.")]
-Memory = Annotated[
-    int, typer.Option(min=1, metavar="MB", help="Stop when the states take this much memory.")
-]
-Drops = Annotated[
-    int,
-    typer.Option(
-        min=0,
-        metavar="N",
-        help="Maximum dropped messages per run. Needed only for FIFO links and rounds.",
-    ),
-]
-Copies = Annotated[str, typer.Option(metavar="N|any", help="Maximum duplicated messages per run.")]
-Crashes = Annotated[
-    str,
-    typer.Option(
-        metavar="N|ROLE=N,..",
-        help="Maximum crashes per run, or per role. Includes crashes in the middle of a step.",
-    ),
-]
-Recoveries = Annotated[
-    int | None,
-    typer.Option(
-        min=0,
-        metavar="N",
-        help="Maximum recoveries. By default as many as crashes, if the model allows recovery.",
-    ),
-]
-Timers = Annotated[
-    str,
-    typer.Option(
-        metavar="N|any",
-        help="Maximum timeouts per run. With clocks, timers fire when they are due.",
-    ),
-]
-Forgeries = Annotated[
-    str,
-    typer.Option(
-        metavar="N|any",
-        help="Maximum forged messages per run.",
-    ),
-]
 Auth = Annotated[
     str,
     typer.Option(
@@ -79,56 +63,8 @@ Auth = Annotated[
         help="Override the protocol's message authentication.",
     ),
 ]
-Corrupt = Annotated[
-    str,
-    typer.Option(
-        metavar="N|ROLE=N,..|NODE,..",
-        help="Byzantine nodes: up to N, N per role, or a list. They send only forged messages.",
-    ),
-]
-Horizon = Annotated[
-    str,
-    typer.Option(metavar="T|any", help="With clocks: maximum time per run.  [default: 30]"),
-]
-Grain = Annotated[
-    str,
-    typer.Option(
-        metavar="T",
-        help="With clocks: also advance time in steps of T, not only to the next deadline.",
-    ),
-]
-Drifts = Annotated[
-    int,
-    typer.Option(
-        min=0,
-        metavar="N",
-        help="With clocks: maximum changes of a clock's rate, within the model.",
-    ),
-]
-Exact = Annotated[
-    bool,
-    typer.Option("--exact", help="Turn off reductions: explore even redundant steps."),
-]
-Symmetry = Annotated[
-    str,
-    typer.Option(
-        metavar="ROLE|auto",
-        help="Treat the nodes of this role as interchangeable; auto detects such roles.",
-    ),
-]
-Fast = Annotated[bool, typer.Option("--fast", help="Has no effect; accepted for older scripts.")]
-Walks = Annotated[
-    int,
-    typer.Option(min=0, metavar="N", help="Take N random walks instead of searching exhaustively."),
-]
-Seed = Annotated[int, typer.Option(min=0, metavar="N", help="Seed of the random walks.")]
-Cluster = Annotated[
-    str,
-    typer.Option(
-        metavar="ADDRESS|local",
-        help="Search on a Dask cluster, or on all local cores. Needs the extra 'cluster'.",
-    ),
-]
+Seconds = Annotated[float, make_flag(OPTIONS["time"])]
+Cluster = Annotated[str, make_flag(OPTIONS["cluster"])]
 Force = Annotated[
     bool, typer.Option("--force", help="Let --save replace a file that is not a saved run.")
 ]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, redirect_stdout
 from dataclasses import replace
 from pathlib import Path
@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from playground.core import Ask
     from playground.protocol import Model
     from playground.search.failing_run import FailingRun
+    from playground.search.sentences import Sentence
     from playground.session.session import Session
 
 P = TypeVar("P")
@@ -104,6 +105,16 @@ def progress_line(describe: Callable[[P], str]) -> Iterator[Callable[[P], None]]
     with bar:
         task = bar.add_task("")
         yield lambda p: bar.update(task, description=describe(p))
+
+
+def print_sentences(sentences: Iterable[Sentence]) -> None:
+    for text, tone, indent in sentences:
+        say(text, tone, indent, hang=2)
+
+
+def print_counterexample(heading: str, lines: Sequence[str], sentences: Sequence[str]) -> None:
+    say(f"{heading}:" if lines else "The starting state already shows the violation.")
+    print_run(lines, sentences)
 
 
 def print_run(lines: Sequence[str], sentences: Sequence[str]) -> None:

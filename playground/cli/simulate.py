@@ -15,8 +15,7 @@ from playground.cli.listing import JSON
 from playground.cli.open_tui import Sets
 from playground.cli.out import emit, is_terminal
 from playground.text.errors import BadInput, unknown
-from playground.text.numbers import is_count
-from playground.values import Map
+from playground.text.numbers import parse_by_role
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -108,7 +107,7 @@ def command(
         if not 0 <= odd <= 1:  # also rejects nan
             raise BadInput(f"--{name} should be a probability from 0 to 1, not {odd}")
     policy = _policy(schedule)
-    odds = Odds(loss, duplicate, by_role("--crash", crash))
+    odds = Odds(loss, duplicate, parse_by_role("--crash", crash))
     plan = Plan(load(protocol), settings(set_ or []), tuple(ask or ()), policy, odds)
     plans = variations(plan, vary)
     with _progress(runs * len(plans)) as on_outcome:
@@ -121,16 +120,6 @@ def command(
     else:
         emit(summaries[""].report(drawn))
     return int(any(summary.bug for summary in summaries.values()))
-
-
-def by_role(option: str, given: str) -> int | Map[str, int]:
-    """Parse a total such as "2", or a number per role such as "acceptor=1,client=2"."""
-    if is_count(given):
-        return int(given)
-    pairs = [pair.partition("=") for pair in given.split(",")]
-    if not all(role.strip() and is_count(number.strip()) for role, _, number in pairs):
-        raise BadInput(f"{option} should be a number, or acceptor=1 for a role, not {given!r}")
-    return Map((role.strip(), int(number)) for role, _, number in pairs)
 
 
 def _policy(name: str) -> Policy:

@@ -9,7 +9,6 @@ from playground.core.crash_bounds import budgets
 from playground.protocol.measures import Number
 from playground.session.simulate import BrokenInRun, Plan, Summary
 from playground.session.statistics import histogram, spread
-from playground.text.english import listed
 from playground.text.property_names import full_title
 
 WORDS = ("holds", "violated", "reached", "blocked", "livelock", "open")
@@ -165,7 +164,7 @@ def _print_cost(summary: Summary) -> None:
 
 def _print_violations(summary: Summary, violations: list[BrokenInRun]) -> None:
     first = _print_frequency(summary, violations)
-    say(_reason(first), indent=2, hang=2)
+    say(first.blame.sentence(), indent=2, hang=2)
     say("Counterexample:", indent=2)
     for line in first.trace:
         say(line, indent=4, hang=2)
@@ -186,14 +185,3 @@ def _print_frequency(summary: Summary, violations: list[BrokenInRun]) -> BrokenI
         say(f"{title} was violated.", "bad" if first.blame.bug else "warn")
     say(f"With seed {first.seed}: {first.why}.", indent=2, hang=2)
     return first
-
-
-def _reason(violation: BrokenInRun) -> str:
-    if violation.blame.bug:
-        return "The property's assumptions hold in this run, so this is a bug."
-    _, left, missing = violation.blame
-    if left:
-        return f"The run is outside the model: {listed(left)}."
-    if not missing:
-        return "This set-up does not guarantee the property."
-    return f"This model does not guarantee the property, which needs {listed(missing)}."

@@ -53,13 +53,9 @@ class Finding:
         return f"{verdict_phrase(self.property, verb)}: {self.why}."
 
     def assessment(self) -> str:
-        if self.blame.left:
-            return f"The run is outside the model: {', '.join(self.blame.left)}."
-        if not self.blame.bug:
-            return "Not a bug: this model does not guarantee the property."
-        if self.kind == "no_progress":
+        if self.blame.bug and self.kind == "no_progress":
             return "The run is inside the model. This is likely a bug, but not a proven dead end."
-        return "The property's assumptions hold in this run, so this is a bug."
+        return self.blame.sentence()
 
     def hints(self) -> list[str]:
         """Return what an author can do if the protocol was never meant to handle this run."""

@@ -1,4 +1,4 @@
-"""Answers a `fuzz` request from the screen."""
+"""The fuzzer's verdict as sentences, and the answer to a `fuzz` request from the screen."""
 
 from __future__ import annotations
 
@@ -9,15 +9,30 @@ from math import inf
 from playground.core import Ask
 from playground.fuzz.campaign import Budget, FuzzProgress, fuzz
 from playground.fuzz.planning import Scope
+from playground.fuzz.result import FuzzResult
 from playground.model_checker.result import Progress
 from playground.search.counterexample import lines, narration
 from playground.search.failing_run import FailingRun
 from playground.search.report import SearchReport, exception_report
-from playground.search.request import SearchRequest, usual
+from playground.search.request import SearchRequest, default_limits
+from playground.search.sentences import Sentence
 from playground.session.session import Session
 
 SHOWN = 60
 """Steps of the live schedule that the screen lists for a run without progress."""
+
+
+def describe_verdict(result: FuzzResult) -> list[Sentence]:
+    """Describe a result for the command line and the screen, beginning with the verdict."""
+    if found := result.violation:
+        headline = Sentence(found.headline(), "bad" if found.blame.bug else "warn")
+        return [headline, Sentence(found.assessment())]
+    head = "No violation found. Random runs do not prove that there is none."
+    return [
+        Sentence(f"Interrupted. {head}" if result.stopped == "interrupt" else head, "warn"),
+        *map(Sentence, result.coverage()),
+        *(Sentence(complaint, "bad") for complaint in result.complaints),
+    ]
 
 
 def fuzz_report(
@@ -27,7 +42,7 @@ def fuzz_report(
     progress: Callable[[Progress], None],
 ) -> SearchReport:
     """Fuzz a session and describe the result. `asks` are the script's remaining inputs."""
-    limits = usual(session, request) | request.given
+    limits = default_limits(session, request) | request.given
     unused = not asks and not session.state.asks
     scope = Scope(None if unused else asks, True, tuple(request.what.split()), limits["seed"] or 0)
     seconds = limits["time"]
@@ -40,18 +55,18 @@ def fuzz_report(
     except FailingRun as failing:
         report = exception_report(failing)
         return replace(report, grounds=report.grounds[:1])  # it need not be a shortest run
-    found = result.violation
+    head, *rest = describe_verdict(result)
+    grounds, found = (*rest, Sentence(result.summary())), result.violation
     if found is None:
-        head = "No violation found. Random runs do not prove that there is none."
-        return SearchReport("", head, (result.summary(), *result.coverage()))
+        return SearchReport("", head.text, grounds)
     # The screen walks one step per line, so `run live N` is spelled out.
     steps = range(session.state.step + 1, found.session.state.step + 1)
     if found.kind == "no_progress":
         steps = steps[: len(found.trace) + SHOWN]
     return SearchReport(
         f"breaks-{found.property.name}",
-        found.headline(),
-        (found.assessment(), result.summary()),
+        head.text,
+        grounds,
         tuple(lines(found.session, steps)),
         tuple(narration(found.session, steps)),
         found.blame.bug,

@@ -41,6 +41,13 @@ Outcome = Literal["complete", "bounded", "violation"]
 Bound = Literal["states", "depth", "seconds", "memory", "walks", "interrupt", "proof"]
 Minimal = Literal["shortest", "1-minimal", "circle", "long"]
 
+HEADINGS: dict[Minimal, str] = {
+    "shortest": "Shortest {}",
+    "1-minimal": "Minimal {} (no step can be removed)",
+    "circle": "Cyclic {} (its last steps repeat)",
+    "long": "Unshortened {} (it may not be the shortest)",
+}
+
 
 @dataclass(frozen=True)
 class Bounds:
@@ -117,6 +124,10 @@ class Violation:
         """Return "agreement is violated", or "decided may never be reached"."""
         missed = self.property.kind == "eventually" and self.verdict != LOST
         return f"{self.property.name} {'may never be reached' if missed else 'is violated'}"
+
+    def heading(self, noun: str = "counterexample") -> str:
+        """Return a title for the trace that says how short it is."""
+        return HEADINGS[self.minimal].format(noun)
 
     def why(self) -> str:
         return self.property.why(self.verdict)
@@ -217,16 +228,10 @@ class Result:
             how = f"stopped by its bound of {self.stopped}" if self.stopped else "complete"
             return "\n".join([f"{self.states} states, {how}; no violation", *self.caveats()])
         broken = self.violation
-        kind = {
-            "shortest": "a shortest run",
-            "1-minimal": "a minimal run",
-            "circle": "a run",
-            "long": "an unshortened run",
-        }
         head = f"{broken.property.name} is violated: {broken.why()}"
         steps = "\n".join(f"  {i}. {format_action(a)}" for i, a in enumerate(broken.trace, 1))
         left = f"\nit violates assumptions: {', '.join(broken.outside)}" if broken.outside else ""
-        return f"{head}{left}\n{kind[broken.minimal]} to it:\n{steps}"
+        return f"{head}{left}\n{broken.heading()}:\n{steps}"
 
 
 def merge_results(before: Result | None, result: Result) -> Result:

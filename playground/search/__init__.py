@@ -3,9 +3,19 @@
 The names exported here are stable. The command line, the screen and `search()` share the rest.
 """
 
-from playground.model_checker.errors import SearchError
-from playground.model_checker.faults import Faults
-from playground.model_checker.result import Bounds, Progress, Result
-from playground.search.library import search
+from __future__ import annotations
+
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from playground.search.library import Bounds, Faults, Progress, Result, SearchError, search
 
 __all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
+
+
+def __getattr__(name: str) -> Any:
+    """Import on first use, because `--help` needs `option_table` but not the model checker."""
+    if name not in __all__:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return getattr(import_module("playground.search.library"), name)

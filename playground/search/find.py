@@ -57,7 +57,7 @@ class SearchOutcome:
     outside    the assumptions that the run violates
     blame      the cause of the violation
     unforged   the message kinds that were never forged, if forging was allowed
-    forging    whether the search allowed Byzantine nodes or forgeries
+    options    the options of the search
     """
 
     session: Session
@@ -68,7 +68,12 @@ class SearchOutcome:
     outside: tuple[str, ...] = ()
     blame: Blame = Blame(False)
     unforged: tuple[str, ...] = ()
-    forging: bool = False
+    options: SearchOptions = SearchOptions()
+
+    @property
+    def forging(self) -> bool:
+        """Whether the search allowed Byzantine nodes or forgeries."""
+        return bool(self.options.forgeries != 0 or self.options.corrupt)
 
     @property
     def given_up(self) -> tuple[Violation, ...]:
@@ -168,9 +173,9 @@ def find_violation(
             driver,
             lambda d: d.verify(properties, named, lambda p: named or promised(model, p)),
         )
-    forging, behaviour = bool(options.forgeries != 0 or options.corrupt), found.result.behaviour
-    unforged = never_forged(behaviour) if forging and behaviour else ()
-    return replace(_outcome(session, found), unforged=unforged, forging=forging)
+    outcome, behaviour = replace(_outcome(session, found), options=options), found.result.behaviour
+    unforged = never_forged(behaviour) if outcome.forging and behaviour else ()
+    return replace(outcome, unforged=unforged)
 
 
 def path_to(
@@ -192,7 +197,7 @@ def path_to(
     )
     with _driver(session, (never,), options, progress) as driver:
         found = in_two_passes(session, driver, lambda d: d.safety((never,)))
-    return _outcome(session, found)
+    return replace(_outcome(session, found), options=options)
 
 
 def valence(session: Session, asks: Sequence[Ask] = ()) -> Valence:
@@ -250,13 +255,13 @@ def _driver(
         reached(options.cluster, options.symmetry) as cluster,
         as_bad_input(session, ()),
     ):
-        yield Driver(
-            lambda: map(start, choices(session, options.corrupt)), options.bounds, progress,
-            exact=options.exact, copies=options.duplicates is None, symmetry=options.symmetry,
-            walks=options.walks, seed=options.seed,
-            distribute=partial(search_on, cluster, session.protocol) if cluster else None,
-            workers=len(cluster.workers) if cluster else 0,
-        )  # fmt: skip
+        driver = options.make_driver(
+            lambda: map(start, choices(session, options.corrupt)), progress
+        )
+        if cluster is not None:
+            distribute = partial(search_on, cluster, session.protocol)
+            driver = replace(driver, distribute=distribute, workers=len(cluster.workers))
+        yield driver
 
 
 def _outcome(session: Session, found: Finding) -> SearchOutcome:

@@ -20,11 +20,14 @@ from playground.model_checker.faults import Faults
 from playground.model_checker.result import Bounds, Progress, Result
 from playground.protocol import Ask, Layers, Map, Property
 from playground.protocol.setups import Below
+from playground.search.options import SearchOptions
 from playground.search.second_pass import in_two_passes
 from playground.search.traitors import forgeable
 from playground.session.session import Session
 from playground.session.verdicts import promised
 from playground.text.errors import BadInput
+
+__all__ = ["Bounds", "Faults", "Progress", "Result", "SearchError", "search"]
 
 
 def search(
@@ -70,7 +73,7 @@ def search(
 
     Raises SearchError for invalid arguments, and Raised, with the run, if a handler raises.
     """
-    faults = Faults(timers=1) if faults is None else faults
+    faults = Faults(timers=SearchOptions.timers) if faults is None else faults
     named, liveness = properties is not None, False
     checked = tuple(properties or ())
     forging: Session | None = None
@@ -92,7 +95,11 @@ def search(
         world = start
     extra = tuple(client(*ask) for ask in asks or ())
     first = Start(world, replace(faults, extra=(*faults.extra, *extra)))
-    local = Driver(lambda: [first], bounds, progress, exact, copies, symmetry, walks, seed)
+    options = SearchOptions(
+        duplicates=None if copies else 0, bounds=bounds, exact=exact, symmetry=symmetry,
+        walks=walks, seed=seed,
+    )  # fmt: skip
+    local = options.make_driver(lambda: [first], progress)
     with _on(cluster, local, [start] if isinstance(start, ModuleType) else []) as driver:
         model = world.rules.model
 

@@ -2,37 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from playground.core import Action, Ask
 from playground.core.crash_bounds import Crashes
-from playground.model_checker.faults import HORIZON as HORIZON
-from playground.model_checker.result import Bounds
+from playground.model_checker.driver import Driver, Start
+from playground.model_checker.faults import HORIZON
+from playground.model_checker.result import Bounds, Progress
 from playground.protocol import Instant, Map, Pid
 
 
 @dataclass(frozen=True)
 class SearchOptions:
-    """The properties, faults and bounds of a search.
+    """The properties, faults and bounds of a search. `option_table` describes most fields, in
+    which None means unlimited.
 
     properties  names or ids; by default all of the protocol's safety properties and goals
     first       actions to apply before the search starts
     asks        inputs that may each occur once, at any time
-    drops       the number of explicit losses (otherwise a lost message just never arrives)
-    duplicates  the number of duplicated messages; None: unlimited
-    crashes     the number of crashes, in total or per role
     recoveries  None: as many as crashes, if the model allows recovery
-    timers      the number of timeouts; None: unlimited
-    forgeries   the number of forged messages; None: unlimited
-    exact       turn off reductions: explore even steps that can't affect a safety property
-    corrupt     the maximum number of Byzantine nodes, in total or per role; or their names
-    horizon     with clocks, the maximum elapsed time; None: unlimited
-    grain       with clocks, a duration by which time may advance even if nothing is due
-    drifts      with clocks, the number of changes of a clock's rate
-    symmetry    a role whose nodes are interchangeable: states equal up to renaming are merged
-    walks       take this many random walks instead of searching exhaustively
-    cluster     the address of a Dask scheduler; "": search in this process
     """
 
     properties: Sequence[str] = ()
@@ -54,3 +44,20 @@ class SearchOptions:
     walks: int = 0
     seed: int = 0
     cluster: str = ""
+
+    @classmethod
+    def of(cls, values: Mapping[str, Any], **fields: Any) -> SearchOptions:
+        """Build options from values under their names in `option_table`."""
+        rest = {name: value for name, value in values.items() if name != "fast"}
+        states, depth, seconds, megabytes = map(rest.pop, ("states", "depth", "time", "memory"))
+        bounds = Bounds(states, depth, seconds, megabytes and megabytes * 1_000_000)
+        return cls(bounds=bounds, **rest, **fields)
+
+    def make_driver(
+        self, starts: Callable[[], Iterable[Start]], progress: Callable[[Progress], None]
+    ) -> Driver:
+        """Return a driver that searches from these starts in this process."""
+        return Driver(
+            starts, self.bounds, progress, exact=self.exact, copies=self.duplicates is None,
+            symmetry=self.symmetry, walks=self.walks, seed=self.seed,
+        )  # fmt: skip

@@ -17,12 +17,12 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from time import monotonic
-from typing import Literal, get_args
+from typing import Any, Literal, get_args
 
 from playground.core import Action, Ask, step
 from playground.core.assumptions import counted
 from playground.core.client_programs import client
-from playground.model_checker.result import Bounds, Progress
+from playground.model_checker.result import Progress
 from playground.protocol import Input, Instant, Map, Pid, Property
 from playground.protocol.roles import stack
 from playground.protocol.showpieces import Showpiece
@@ -33,7 +33,8 @@ from playground.search.find import (
     path_to,
     shorter,
 )
-from playground.search.options import HORIZON, SearchOptions
+from playground.search.option_table import SCREEN_OPTIONS, screen_defaults
+from playground.search.options import SearchOptions
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from playground.text.errors import BadInput, unknown
@@ -44,34 +45,15 @@ VERBS: tuple[Verb, ...] = get_args(Verb)
 Limits = Map[str, int | None]
 """Bounds by name. None means unlimited."""
 
-BOUNDS = {
-    "crashes": "including mid-step crashes",
-    "recoveries": "restarts of crashed nodes",
-    "timers": "timeouts per run",
-    "drops": "explicit message losses",
-    "copies": "duplicated messages",
-    "traitors": "Byzantine nodes",
-    "forgeries": "forged messages",
-    "drifts": "changes of a clock's rate",
-    "horizon": "maximum time per run",
-    "depth": "maximum steps per run",
-    "states": "maximum states to explore",
-    "time": "time limit in seconds",
-    "seed": "seed of the random runs",
+_SCREEN_NAMES = {
+    spelling: name for name, option in SCREEN_OPTIONS.items() for spelling in (name, option.name)
 }
-BUDGETS = tuple(BOUNDS)[:9]
-"""The names of the bounds on a single run, such as crashes, rather than on the search effort."""
+"""The screen's name for each accepted spelling of a bound."""
 
-COUNTED = ("crashes", "recoveries", "drops", "traitors", "forgeries", "drifts", "seed")
-"""The bounds that can't be "any"."""
-
-SOON = 100_000
+WAYPOINT_STATES = 100_000
 """The maximum number of states to explore when looking for a showpiece's waypoint (`via`)."""
 
-SECONDS = 20
-MEMORY = 500_000_000
-
-_GIVEN = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
+_LAST_BOUND = re.compile(r"(?:^|\s+)([a-z]+)=(\w+)$")
 
 
 @dataclass(frozen=True)
@@ -83,8 +65,8 @@ class SearchRequest:
     given: Limits = Map()
 
     def __str__(self) -> str:
-        given = [name for name in BOUNDS if name in self.given]
-        limits = [f"{name}={spelled(self.given[name])}" for name in given]
+        given = [name for name in SCREEN_OPTIONS if name in self.given]
+        limits = [f"{name}={format_limit(self.given[name])}" for name in given]
         return " ".join(filter(None, [self.verb, self.what, *limits]))
 
 
@@ -93,28 +75,28 @@ def read(session: Session, line: str) -> SearchRequest:
     verb, _, rest = line.strip().partition(" ")
     if verb not in VERBS:
         raise BadInput(unknown("search", verb, VERBS))
-    what, given = _limits(rest.strip())
+    what, given = _split_limits(rest.strip())
     request = SearchRequest(next(v for v in VERBS if v == verb), what, given)
     _check(session, request)
     return request
 
 
-def usual(session: Session, request: SearchRequest) -> Limits:
+def default_limits(session: Session, request: SearchRequest) -> Limits:
     """Return the default bounds: one crash if the model allows another, and recovery of crashed
     nodes. Bounds that do not apply are omitted.
     """
+    found = screen_defaults()
+    seed = found.pop("seed")
     if request.verb == "fuzz":
-        return Map({"time": SECONDS, "seed": 0})
+        return Map({"time": found["time"], "seed": seed})
     world = session.world
     model = world.rules.model
     others = len(world.rules.pids) - len(counted(world))
     left = max(0, model.crashes + others - len(world.down))
-    crashes = min(1, left)
-    found: dict[str, int | None] = {name: None for name in BOUNDS if name != "seed"}
-    found |= {"crashes": crashes, "drops": 0, "copies": 0, "time": SECONDS}
-    found |= {"recoveries": crashes + len(world.down) if model.recovery else 0}
-    found |= {"timers": 1 if request.verb == "search" else None}
-    found |= {"traitors": 0, "forgeries": 0, "drifts": 0, "horizon": int(HORIZON)}
+    found["crashes"] = crashes = min(found["crashes"] or 0, left)
+    found["recoveries"] = crashes + len(world.down) if model.recovery else 0
+    if request.verb != "search":
+        found["timers"] = None
     if request.verb == "show":
         piece = session.protocol.showpieces[request.what]
         found |= {"crashes": left if piece.crashes is None else piece.crashes}
@@ -125,25 +107,25 @@ def usual(session: Session, request: SearchRequest) -> Limits:
     return Map(found)
 
 
-def pursue(
+def run_request(
     session: Session,
     request: SearchRequest,
     asks: Sequence[Ask] = (),
     progress: Callable[[Progress], None] = lambda _: None,
 ) -> SearchOutcome:
     """Run a search request, submitting each of `asks` at most once. Raises BadInput."""
-    options = _options(session, request, asks)
+    options = _make_options(session, request, asks)
     match request.verb:
         case "search":
             return find_violation(session, options, progress)
         case "show" if session.world.rules.model.timing == "rounds":
-            return _asked_first(session, request, options, progress)
+            return _search_with_inputs_first(session, request, options, progress)
         case "show":
             options = _via_waypoint(session, request, options, progress)
     return path_to(session, goal(session, request), options, progress)
 
 
-def _asked_first(
+def _search_with_inputs_first(
     session: Session,
     request: SearchRequest,
     options: SearchOptions,
@@ -189,7 +171,7 @@ def _via_waypoint(
     """Return search options that first lead to the showpiece's intermediate condition (`via`).
 
     Return the options unchanged if the showpiece already holds, or if that condition is not reached
-    within SOON states.
+    within WAYPOINT_STATES states.
     """
     piece, bounds = session.protocol.showpieces[request.what], options.bounds
     if piece.via is None:
@@ -197,7 +179,10 @@ def _via_waypoint(
     here = replace(options, bounds=replace(bounds, depth=0))
     if path_to(session, goal(session, request), here).result.violation is not None:
         return options
-    soon = replace(options, bounds=replace(bounds, states=min(SOON, bounds.states or SOON)))
+    soon = replace(
+        options,
+        bounds=replace(bounds, states=min(WAYPOINT_STATES, bounds.states or WAYPOINT_STATES)),
+    )
     before = Property(piece.via.__name__, "always", piece.via, sees=piece.sees)
     found = path_to(session, before, soon, progress)
     if found.result.violation is None:
@@ -220,33 +205,24 @@ def goals(session: Session) -> list[str]:
     return [p.name for p in session.properties if p.kind == "eventually"]
 
 
-def _options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
-    limits = usual(session, request) | request.given
+def _make_options(session: Session, request: SearchRequest, asks: Sequence[Ask]) -> SearchOptions:
+    limits = default_limits(session, request) | request.given
     first: list[Action] = []
     if request.verb == "show":
         piece = session.protocol.showpieces[request.what]
-        first += _first(session, piece)
+        first += _opening_actions(session, piece)
         usual_asks = piece.asks or session.protocol.workload(session.nodes)
         asks = [*asks, *(client(*each) for each in usual_asks if _accepts(session, *each[:2]))]
-    horizon = limits.get("horizon")
-    return SearchOptions(
-        properties=tuple(request.what.split()) if request.verb == "search" else (),
-        first=first,
-        asks=tuple(dict.fromkeys(asks)),
-        drops=limits["drops"] or 0,
-        duplicates=limits["copies"],
-        crashes=limits["crashes"] or 0,
-        recoveries=limits["recoveries"],
-        timers=limits.get("timers"),
-        corrupt=limits.get("traitors") or 0,
-        forgeries=limits.get("forgeries") or 0,
-        drifts=limits.get("drifts") or 0,
-        horizon=None if horizon is None else Instant(horizon),
-        bounds=Bounds(limits["states"], limits["depth"], limits["time"], MEMORY),
+    values: dict[str, Any] = {SCREEN_OPTIONS[name].name: value for name, value in limits.items()}
+    if values.get("horizon") is not None:
+        values["horizon"] = Instant(values["horizon"])
+    properties = tuple(request.what.split()) if request.verb == "search" else ()
+    return SearchOptions.of(
+        values, properties=properties, first=first, asks=tuple(dict.fromkeys(asks))
     )
 
 
-def _first(session: Session, piece: Showpiece) -> Iterator[Action]:
+def _opening_actions(session: Session, piece: Showpiece) -> Iterator[Action]:
     """Yield a showpiece's initial actions, except impossible and ineffective ones."""
     here = session.world
     for each in piece.first:
@@ -259,40 +235,40 @@ def _accepts(session: Session, pid: Pid, asked: Input) -> bool:
     return node is not None and any(type(asked) in part.handlers for _, part in stack(node))
 
 
-def _limits(rest: str) -> tuple[str, Limits]:
+def _split_limits(rest: str) -> tuple[str, Limits]:
     """Split a request into its subject and its trailing bounds."""
     given: dict[str, int | None] = {}
-    while match := _GIVEN.search(rest):
+    while match := _LAST_BOUND.search(rest):
         name, number = match.groups()
-        if name not in BOUNDS:
+        if name not in _SCREEN_NAMES:
             break
-        given[name] = limit(name, number)
+        given[_SCREEN_NAMES[name]] = parse_limit(name, number)
         rest = rest[: match.start()]
     return rest.strip(), Map(given)
 
 
-def limit(name: str, given: str) -> int | None:
+def parse_limit(name: str, given: str) -> int | None:
     """Parse the value of a bound. Raises BadInput."""
-    given = given.strip()
-    if given == "any" and name not in COUNTED:
+    given, lifts = given.strip(), SCREEN_OPTIONS[_SCREEN_NAMES[name]].lifts
+    if given == "any" and lifts:
         return None
     if not re.fullmatch(r"\d{1,9}", given):
-        wanted = "a number" if name in COUNTED else "a number or any"
+        wanted = "a number or any" if lifts else "a number"
         raise BadInput(f"{name} should be {wanted}, not {given!r}")
     return int(given)
 
 
-def spelled(number: int | None) -> str:
+def format_limit(number: int | None) -> str:
     """Format the value of a bound."""
     return "any" if number is None else str(number)
 
 
 def _check(session: Session, request: SearchRequest) -> None:
     _check_what(session, request)
-    known = usual(session, request)
+    known = default_limits(session, request)
     for name in request.given:
         if name not in known:
-            raise BadInput(unknown("bound", name, [n for n in BOUNDS if n in known]))
+            raise BadInput(unknown("bound", name, [n for n in SCREEN_OPTIONS if n in known]))
 
 
 def _check_what(session: Session, request: SearchRequest) -> None:

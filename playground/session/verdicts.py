@@ -30,6 +30,7 @@ from playground.session.live import LiveSchedule, Steady
 from playground.session.schedule import FairSchedule, Schedule
 from playground.session.state import BrokenProperty, State
 from playground.session.transitions import MessageAction, SessionAction, advance, is_choice
+from playground.text.english import capital, listed
 
 Word = Literal["holds", "violated", "reached", "blocked", "livelock", "open"]
 
@@ -51,6 +52,13 @@ MEMORY = 2_000
 IN_FLIGHT = 50_000
 """The total number of in-flight messages to examine when searching past states for a cycle."""
 
+ASSUMPTION_PHRASES = {
+    "drift": "a bound on clock drift",
+    "no duplication": "links without duplicates",
+    "fifo": "FIFO links",
+    "crash-stop": "a guarantee that crashed nodes stay down",
+}
+"""The assumptions whose names do not fit into "this model lacks ..."."""
 
 T = TypeVar("T")
 
@@ -158,6 +166,28 @@ class Blame(NamedTuple):
     bug: bool
     left: tuple[str, ...] = ()
     missing: tuple[Assumption, ...] = ()
+
+    def clause(self) -> str:
+        """Say whether the violation is a bug, and why. Every report uses these words."""
+        if self.bug:
+            return "BUG: the property's assumptions held"
+        if self.left:
+            return f"not a bug: the model excludes {', '.join(map(_describe_breach, self.left))}"
+        if self.missing:
+            lacking = listed(ASSUMPTION_PHRASES.get(each, each) for each in self.missing)
+            return f"not a bug: this model lacks {lacking}"
+        return "not a bug: this model does not promise it"
+
+    def sentence(self) -> str:
+        return f"{capital(self.clause())}."
+
+
+def _describe_breach(breach: str) -> str:
+    """Put a broken bound such as "2 traitors > 1" into words."""
+    faults, _, bound = breach.rpartition(" > ")
+    if not (faults[:1].isdigit() and bound.isdigit()):
+        return breach
+    return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
 
 
 def promised(model: Model, p: Property) -> bool:

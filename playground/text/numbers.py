@@ -6,6 +6,7 @@ from fractions import Fraction
 from sys import float_info
 
 from playground.text.errors import BadInput
+from playground.values import Map
 
 MAX_EXPONENT = float_info.max_10_exp
 MAX_LENGTH = 1000
@@ -27,3 +28,13 @@ def fraction(word: str) -> Fraction:
 def is_count(word: str) -> bool:
     """Check whether a word is a natural number of at most 20 digits."""
     return word.isdecimal() and len(word) <= 20
+
+
+def parse_by_role(option: str, given: str) -> int | Map[str, int]:
+    """Parse a total such as "2", or a number per role such as "acceptor=1,client=2"."""
+    if is_count(given):
+        return int(given)
+    pairs = [pair.partition("=") for pair in given.split(",")]
+    if not all(role.strip() and is_count(number.strip()) for role, _, number in pairs):
+        raise BadInput(f"{option} should be a number, or acceptor=1 for a role, not {given!r}")
+    return Map((role.strip(), int(number)) for role, _, number in pairs)

@@ -25,7 +25,7 @@ from playground.model_checker.result import Progress
 from playground.search.failing_run import FailingRun
 from playground.search.find import valence as find_valence
 from playground.search.report import SearchReport, answer, exception_report, valence
-from playground.search.request import pursue, read
+from playground.search.request import read, run_request
 from playground.search.snapshot import SessionSnapshot as SessionSnapshot
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -82,7 +82,9 @@ class Searcher:
             parsed = read(session, request.line)
             if parsed.verb == "fuzz":
                 return SearchUpdate("answer", fuzz_report(session, parsed, asks, progress))
-            result: SearchReport = answer(session, parsed, pursue(session, parsed, asks, progress))
+            result: SearchReport = answer(
+                session, parsed, run_request(session, parsed, asks, progress)
+            )
         except FailingRun as failing:
             return SearchUpdate("answer", exception_report(failing))
         except BadInput as error:

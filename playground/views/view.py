@@ -19,7 +19,7 @@ from playground.session.history import History
 from playground.session.schedule import OUT_OF_ORDER, why_not
 from playground.session.session import Session
 from playground.session.state import InFlightMessage, State
-from playground.session.verdicts import Word, blame
+from playground.session.verdicts import Blame, Word, blame
 from playground.text.delta import change_label
 from playground.text.notation import link_text, snake
 from playground.text.property_names import full_title
@@ -326,8 +326,7 @@ class PropertyRow(Record):
     """A property with its verdict.
 
     step, why  the step that violated it, and the explanation
-    bug        whether the violation happened within the model
-    left       the assumptions that the run had broken by then
+    blame      whether the violation is a bug
     """
 
     name: str
@@ -337,8 +336,7 @@ class PropertyRow(Record):
     doc: str
     step: int = 0
     why: str = ""
-    bug: bool = False
-    left: tuple[str, ...] = ()
+    blame: Blame = Blame(False)
     label: str = ""
 
     @property
@@ -360,27 +358,9 @@ def property_rows(session: Session, words: dict[str, Word]) -> list[PropertyRow]
         goal = p.kind == "eventually"
         row = PropertyRow(p.name, p.ids, goal, words[p.name], p.doc, label=p.label)
         if (b := broken.get(p.name)) is not None:
-            bug, left, _ = blame(state, p, b)
-            row = replace(row, step=b.step, why=b.why, bug=bug, left=left)
+            row = replace(row, step=b.step, why=b.why, blame=blame(state, p, b))
         found.append(row)
     return found
-
-
-def explain_violation(row: PropertyRow) -> str:
-    """Explain whether a violation is a bug."""
-    if row.bug:
-        return "BUG: every assumption of the model held"
-    if not row.left:
-        return "not a bug: this model does not promise it"
-    return f"not a bug: the model excludes {', '.join(map(_excluded, row.left))}"
-
-
-def _excluded(breach: str) -> str:
-    """Put a broken bound such as "2 traitors > 1" into words."""
-    faults, _, bound = breach.rpartition(" > ")
-    if not (faults[:1].isdigit() and bound.isdigit()):
-        return breach
-    return f"{faults} (it allows {'none' if bound == '0' else bound} here)"
 
 
 def badges(possible: Sequence[str]) -> Line:

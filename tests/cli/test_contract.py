@@ -142,10 +142,7 @@ def test_a_property_that_breaks_for_want_of_an_assumption_is_a_lesson(cli: Cli) 
     assert ran.status == 0
     assert {v["property"] for v in ran.json["violations"]} == {"agreement"}
     told = cli(*lossy).out
-    assert (
-        "This model does not guarantee the property, which needs reliable links and synchrony."
-        in told
-    )
+    assert "Not a bug: this model lacks reliable links and synchrony." in told
     assert told.endswith("No property was violated while its assumptions held.\n")
 
 

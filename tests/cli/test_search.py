@@ -67,7 +67,7 @@ def test_in_words_it_says_the_same(cli: Cli) -> None:
     ran = cli("search", *BUG)
     assert ran.status == 1
     assert "only_chosen is violated: a1 decided A, which is not chosen." in ran.out
-    assert "so this is a bug" in ran.out
+    assert "BUG: the property's assumptions held." in ran.out
     assert "a1 receives m1 from p1: Prepare with n (1, p1)." in ran.out
 
 

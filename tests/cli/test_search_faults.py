@@ -49,7 +49,7 @@ def test_with_authenticators_a_traitor_can_split_the_others_but_not_give_orders(
     assert ran.json["violation"]["trace"][0] == "corrupt c silent"
     assert not ran.json["violation"]["bug"]
     told = cli("search", *lies, "--property", "IC1").out
-    assert "Not a bug: this model does not guarantee the property." in told
+    assert "Not a bug: this model does not promise it." in told
 
 
 def test_a_forged_message_breaks_paxos_outside_its_model(cli: Cli) -> None:

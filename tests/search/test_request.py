@@ -9,14 +9,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from playground.protocol import Map
+from playground.search.option_table import SCREEN_OPTIONS
 from playground.search.report import answer, walk
 from playground.search.request import (
-    BOUNDS,
-    COUNTED,
     SearchRequest,
-    pursue,
+    default_limits,
     read,
-    usual,
+    run_request,
 )
 from playground.session.session import Session
 from playground.text.errors import BadInput
@@ -24,10 +23,9 @@ from playground.tui.forms.search_form import search_form
 from playground.tui.search_job import Searcher, SearchTask, SearchUpdate, SessionSnapshot
 from tests.helpers import played, session
 
+INAPPLICABLE = {"drifts", "horizon", "traitors", "forgeries", "seed"}
 LIMITS = st.dictionaries(
-    st.sampled_from(
-        [b for b in BOUNDS if b not in ("drifts", "horizon", "traitors", "forgeries", "seed")]
-    ),
+    st.sampled_from([name for name in SCREEN_OPTIONS if name not in INAPPLICABLE]),
     st.integers(0, 10**9 - 1),
 )
 
@@ -43,7 +41,7 @@ def test_an_aim_is_read_back_from_what_it_prints(limits: dict[str, int], line: s
     assert read(paxos(), str(aim)) == aim
 
 
-@pytest.mark.parametrize("name", [b for b in BOUNDS if b not in COUNTED])
+@pytest.mark.parametrize("name", [b for b, option in SCREEN_OPTIONS.items() if option.lifts])
 def test_a_bound_may_be_lifted(name: str) -> None:
     protocol = "consensus/paxos" if name != "horizon" else "leases/lease_service"
     aim = read(session(protocol), f"search {name}=any")
@@ -86,10 +84,10 @@ def test_each_kind_of_search_has_its_fields(kind: str, spelled: str) -> None:
 
 def test_a_crash_is_usual_only_while_the_model_allows_another() -> None:
     here = paxos()
-    assert usual(here, SearchRequest("search"))["crashes"] == 1
+    assert default_limits(here, SearchRequest("search"))["crashes"] == 1
     here.say("crash a1")
-    assert usual(here, SearchRequest("search"))["crashes"] == 0
-    assert usual(here, SearchRequest("search"))["recoveries"] == 1
+    assert default_limits(here, SearchRequest("search"))["crashes"] == 0
+    assert default_limits(here, SearchRequest("search"))["recoveries"] == 1
 
 
 def test_the_path_that_was_found_begins_where_the_search_did() -> None:
@@ -123,7 +121,7 @@ def test_an_answer_from_a_moment_alone_is_the_same() -> None:
     for line in ("search", "reach chosen", "way p1.phase == done"):
         aim = read(here, line)
         there = asked(here, line).what
-        assert there.lines == answer(here, aim, pursue(here, aim)).lines
+        assert there.lines == answer(here, aim, run_request(here, aim)).lines
 
 
 @pytest.mark.parametrize(
@@ -156,7 +154,7 @@ def test_a_handler_that_raises_is_an_answer(tmp_path_protocol: str) -> None:
     told = asked(here, "search")
     assert told.kind == "answer", told
     assert "ZeroDivisionError" in told.what.head
-    assert told.what.grounds[0] == "The exception is raised by deliver m1."
+    assert told.what.grounds[0].text == "The exception is raised by deliver m1."
 
 
 @pytest.fixture
@@ -199,5 +197,5 @@ def workload(nodes): return [("p1", Go())]
 
 def test_a_held_message_is_released_along_the_path() -> None:
     run = played("consensus/paxos", "ask p1 Propose value=A", "hold Prepare p1>a1")
-    found = pursue(run, read(run, "way a1.promised == (1, p1)"))
+    found = run_request(run, read(run, "way a1.promised == (1, p1)"))
     assert found.trace == ("release Prepare p1>a1", "deliver Prepare p1>a1")

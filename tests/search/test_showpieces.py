@@ -12,7 +12,7 @@ from playground.protocol import Map
 from playground.protocol.showpieces import Showpiece
 from playground.search.find import SearchOutcome
 from playground.search.report import answer
-from playground.search.request import pursue, read
+from playground.search.request import read, run_request
 from playground.session.playback.conditions import read as read_condition
 from playground.session.session import Session
 from tests.helpers import played
@@ -133,7 +133,7 @@ def test_every_showpiece_has_a_description() -> None:
 
 
 def shown(session: Session, name: str) -> SearchOutcome:
-    return pursue(session, read(session, f"show {name} time=170"))  # a busy machine is slow
+    return run_request(session, read(session, f"show {name} time=170"))  # a busy machine is slow
 
 
 def is_there(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
@@ -207,7 +207,7 @@ def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
         "Reachable in 13 steps: A heartbeat is lost, although the model assumes reliable links, "
         "causing a false suspicion."
     )
-    assert said.grounds[0] == "The run is outside the model: drop on a reliable link."
+    assert said.grounds[0].text == "The run is outside the model: drop on a reliable link."
 
 
 # ---- waypoints
@@ -218,7 +218,7 @@ def test_what_a_showpiece_goes_by_is_brought_about_first() -> None:
     found = shown(session, "fenced")
     assert len(found.trace) == 13 and found.result.states < 100  # after that moment
     said = answer(session, read(session, "show fenced"), found)
-    assert any("may not be the shortest" in ground for ground in said.grounds)
+    assert any("may not be the shortest" in ground.text for ground in said.grounds)
     for line in found.trace[:-1]:
         session.say(line)
     assert shown(session, "fenced").trace == found.trace[-1:]

@@ -14,7 +14,7 @@ from playground.search.find import find_violation
 from playground.search.inputs import asks
 from playground.search.options import SearchOptions
 from playground.search.report import answer
-from playground.search.request import pursue, read
+from playground.search.request import read, run_request
 from playground.session.playback.playback import Playback
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.session import Session
@@ -233,12 +233,12 @@ def test_a_search_asks_in_any_round(tmp_path: Path) -> None:
     late = session(f"{tmp_path}/late.py")
     way = ("tick", "tick", "ask a Begin")
     assert find_violation(late, SearchOptions(asks=asks(late))).trace == way
-    assert pursue(late, read(late, "show sorry")).trace == way
+    assert run_request(late, read(late, "show sorry")).trace == way
 
 
 def test_what_is_shown_begins_with_what_is_asked() -> None:
     om = session("synchronous/om")
     aim = read(om, "show outvoted")
-    found = pursue(om, aim)
+    found = run_request(om, aim)
     assert found.trace[:3] == ("corrupt l3 turncoat", "ask c Command value=ATTACK", "tick")
-    assert "may not be the shortest" in answer(om, aim, found).grounds[0]
+    assert "may not be the shortest" in answer(om, aim, found).grounds[0].text

@@ -299,7 +299,7 @@ async def test_a_bug_is_called_a_bug() -> None:
             d.play.action_next()
         await d.pilot.pause()
         assert "AGREEMENT is violated since step" in d.text()
-        assert "BUG: every assumption of the model held" in d.text()
+        assert "BUG: the property's assumptions held" in d.text()
         agreement = next(b.step for b in d.session.state.broken if b.property == "agreement")
         await d.press("o", "enter")  # go to the first violation
         assert d.step == agreement

@@ -42,8 +42,9 @@ async def test_a_violation_is_found_and_walked_step_by_step() -> None:
         assert d.where == "FormScreen" and "look for" in d.text()
         await d.press("enter")
         await answered(d)
-        assert "only_chosen is violated after 6 steps" in d.text() and "): a1 decided" in d.text()
-        assert "BUG: the property's assumptions hold" in d.text() and "A shortest run" in d.text()
+        assert "only_chosen is violated" in d.text() and "): a1 decided" in d.text()
+        assert "BUG: the property's assumptions held" in d.text()
+        assert "Shortest counterexample: 6 steps" in d.text()
         await d.press("enter")
         assert d.step == 0 and "breaks-only_chosen · 0 of 6" in d.text()
         for done in range(1, 7):
@@ -62,7 +63,7 @@ async def test_a_trace_can_be_stepped_through_in_a_lecture() -> None:
         await d.command("search only_chosen")
         await answered(d)
         await d.press("enter", "L")
-        assert "0 of 6" in d.text() and "only_chosen is violated after 6 steps" in d.text()
+        assert "0 of 6" in d.text() and "only_chosen is violated" in d.text()
         for done in range(1, 7):
             await d.press("space")
             assert d.step == done and f"{done} of 6" in d.text()
@@ -161,8 +162,8 @@ async def test_a_search_without_a_result_reports_its_bounds() -> None:
         await d.command("search crashes=0 recoveries=0 timers=0")
         await answered(d)
         text = d.text()
-        assert "No violation within these bounds: all runs were explored." in text
-        assert "a proof within the bounds" in text and "states" in text
+        assert "Complete: no violation within these bounds." in text
+        assert "The model allows more than was tried: no crashes" in text and "states" in text
         await d.press("enter", "escape")
         assert d.where == "Play" and d.step == 1
 
@@ -305,7 +306,7 @@ async def test_no_valence_is_computed_during_a_long_run() -> None:
 @on_screen
 async def test_only_agreement_protocols_have_a_valence() -> None:
     async with playing(echo.__file__) as d:
-        await asyncio.sleep(0.5)
+        await asyncio.sleep(3 * IDLE)
         assert "valence" not in str(d.play.query_one(PropertyBar)._valence)
         assert d.play.valence._worker.pid is None
 

@@ -20,7 +20,6 @@ from playground.views.diagram import StepLog, diagram_line
 from playground.views.preview import arrivals, preview, preview_lines
 from playground.views.view import (
     down_since,
-    explain_violation,
     happened,
     node_view,
     property_rows,
@@ -119,13 +118,13 @@ def test_a_violation_outside_the_model_is_not_a_bug() -> None:
     )  # fmt: skip
     words = quick_words(session.state, session.properties)
     agreement = next(r for r in property_rows(session, words) if r.name == "agreement")
-    assert agreement.word == "violated" and not agreement.bug
+    assert agreement.word == "violated" and not agreement.blame.bug
     assert "ballot 9 of p2 chose X" in agreement.why
     session.say("corrupt a3")  # which came too late to be blamed
     again = next(r for r in property_rows(session, words) if r.name == "agreement")
     assert (
-        explain_violation(again)
-        == explain_violation(agreement)
+        again.blame.clause()
+        == agreement.blame.clause()
         == "not a bug: the model excludes forged Accept"
     )
 
@@ -135,7 +134,7 @@ def test_a_violation_within_the_model_is_a_bug() -> None:
     for command in ("ask p1 Propose value=A", "deliver *", "deliver *", "deliver Accept p1>a1"):
         session.say(command)
     rows = property_rows(session, quick_words(session.state, session.properties))
-    assert [(r.name, r.bug) for r in rows if r.word == "violated"] == [("only_chosen", True)]
+    assert [(r.name, r.blame.bug) for r in rows if r.word == "violated"] == [("only_chosen", True)]
 
 
 # ---- previews

@@ -19,7 +19,8 @@ from playground.catalog.scenario import Challenge, ScenarioFile
 from playground.core.enabled import next_inputs
 from playground.core.step import Step, perform
 from playground.search.counterexample import follow
-from playground.search.request import BUDGETS, pursue, read, spelled, usual
+from playground.search.option_table import BUDGETS
+from playground.search.request import default_limits, format_limit, read, run_request
 from playground.session.long_run import run_in_parts
 from playground.session.playback.conditions import read as read_condition
 from playground.session.playback.playback import Playback
@@ -85,7 +86,7 @@ class Task:
                 raise BadInput("fuzz is not a goal; use search, reach, way or show")
         except BadInput as error:
             raise error.at(file.place("challenge", "goal")) from None
-        self.limits = usual(begun, self.request) | self.request.given
+        self.limits = default_limits(begun, self.request) | self.request.given
 
     @property
     def goal(self) -> str:
@@ -102,10 +103,11 @@ class Task:
     @property
     def means(self) -> str:
         """The allowed faults and their limits, in words."""
-        known = [name for name in BUDGETS if self.limits.get(name, 0) != 0]
+        names = (option.screen_name for option in BUDGETS)
+        known = [name for name in names if self.limits.get(name, 0) != 0]
         if not (self.limits["crashes"] or self.start.world.down):
             known = [name for name in known if name != "recoveries"]
-        return ", ".join(f"{name} {spelled(self.limits[name])}" for name in known) or "nothing"
+        return ", ".join(f"{name} {format_limit(self.limits[name])}" for name in known) or "nothing"
 
     def grade(self, lines: Sequence[str], max_steps: int = sys.maxsize) -> Grade:
         """Replay lines from the initial state until they reach the goal; the rest is ignored.
@@ -165,7 +167,7 @@ class Task:
     def prove(self) -> Grade | None:
         """Search for a shortest solution and return its grade, or None if the search finds none."""
         session = _begun(self.file)
-        found = pursue(session, self.request)
+        found = run_request(session, self.request)
         if found.result.violation is None:
             return None
         follow(session, found.actions)

@@ -27,7 +27,7 @@ from playground.values import replace
 from playground.views.moments import branches, changed
 from playground.views.node_rows import VariableRow, pane_error
 from playground.views.tree import branches_of, summary
-from playground.views.view import assumptions, explain_violation, node_view, property_rows
+from playground.views.view import assumptions, node_view, property_rows
 
 SIGNS = (
     ("- {} ()", "no value; an empty set or map; an empty list"),
@@ -182,7 +182,7 @@ def verdict_page(session: Session, words: dict[str, Word]) -> list[Item]:
         items.append(Item(head, value))
         if row.word == "violated":
             items.append(Item(line("    ", (visible(row.why), "bad")), value))
-            verdict = f"    {explain_violation(row)}; enter goes to step {row.step}"
+            verdict = f"    {row.blame.clause()}; enter goes to step {row.step}"
             items.append(Item(line((verdict, "dim")), value))
         items.append(Item(line("    ", *prose(row.doc)), value))
     allowed = assumptions(session.world)

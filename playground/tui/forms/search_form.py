@@ -5,15 +5,15 @@ from __future__ import annotations
 from functools import partial
 
 from playground.protocol import Map
+from playground.search.option_table import SCREEN_OPTIONS
 from playground.search.request import (
-    BOUNDS,
     SearchRequest,
     Verb,
+    default_limits,
+    format_limit,
     goals,
-    limit,
+    parse_limit,
     read,
-    spelled,
-    usual,
 )
 from playground.session.playback.conditions import examples
 from playground.session.playback.conditions import read as read_condition
@@ -44,12 +44,18 @@ def search_form(session: Session, values: Values) -> Form:
     verb = KINDS[kind.value]
     what = _what(session, kind.value, values)
     shown = what.value if verb in ("reach", "show") else ""
-    bounds = usual(session, SearchRequest(verb, shown))
-    limits = [_limit(name, spelled(bounds[name]), values) for name in BOUNDS if name in bounds]
+    bounds = default_limits(session, SearchRequest(verb, shown))
+    limits = [
+        _limit(name, format_limit(bounds[name]), values)
+        for name in SCREEN_OPTIONS
+        if name in bounds
+    ]
 
     def spell(v: Values) -> str:
         target = v.get("what", what.value).strip()
-        limits = {n: limit(n, v.get(f"limit.{n}", spelled(b))) for n, b in bounds.items()}
+        limits = {
+            n: parse_limit(n, v.get(f"limit.{n}", format_limit(b))) for n, b in bounds.items()
+        }
         given = Map((n, b) for n, b in limits.items() if b != bounds[n])
         aim = SearchRequest(verb, "" if target == ANY else target, given)
         return str(read(session, str(aim)))
@@ -89,4 +95,4 @@ def _what(session: Session, kind: str, values: Values) -> FormField:
 
 def _limit(name: str, usual: str, values: Values) -> FormField:
     value = values.get(f"limit.{name}", usual)
-    return free(f"limit.{name}", name, value, BOUNDS[name], partial(limit, name))
+    return free(f"limit.{name}", name, value, SCREEN_OPTIONS[name].hint, partial(parse_limit, name))

@@ -221,8 +221,8 @@ def answer_page(answer: SearchReport) -> list[Item]:
     start = "0" if answer.lines else ""
     items = [pick_screen.Item(line((visible(answer.head), tag)), start, 2)]
     for each in answer.grounds:
-        bug = each.startswith("BUG")
-        items.append(pick_screen.Item(line((visible(each), "warn" if bug else "dim")), start, 2))
+        cells = line(" " * each.indent, (visible(each.text), each.tone or "dim"))
+        items.append(pick_screen.Item(cells, start, 2))
     if answer.lines:
         how = line(
             ("enter ", "key"),

@@ -382,7 +382,7 @@ def trace_lines(answer: SearchReport, done: int) -> list[Line]:
     if done < total:
         following = (visible(answer.lines[done]), "code"), (f", {done + 1} of {total}", "dim")
         return [*lines, (), line((f"{key_of('next')} ", "key"), *following)]
-    grounds = [line((visible(each), "dim")) for each in answer.grounds]
+    grounds = [line((visible(each.text), "dim")) for each in answer.grounds]
     return [
         *lines,
         (),

@@ -289,7 +289,9 @@ class PropertyBar(Bar):
         """The violated properties: bugs first, then in the protocol's order, which is by
         importance.
         """
-        return sorted((r for r in self._rows if r.word == "violated"), key=lambda r: not r.bug)
+        return sorted(
+            (r for r in self._rows if r.word == "violated"), key=lambda r: not r.blame.bug
+        )
 
     def draw(self, columns: int) -> Sequence[Line]:
         if self.violated:
@@ -317,7 +319,7 @@ class PropertyBar(Bar):
         head = f" ✗ {name} is violated since step {first.step}: {visible(first.why)}"
         others = len(self.violated) - 1
         more = f"{others} more: press {key_of('properties')} " if others else ""
-        explanation = view.explain_violation(first)
+        explanation = first.blame.clause()
         verdict = f"{explanation[0].upper()}{explanation[1:]}"
         begun = plain(wrap(line(head), columns)[0])
         rest = head.removeprefix(begun).strip()

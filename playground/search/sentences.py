@@ -1,0 +1,169 @@
+"""The report of a search as sentences, which the command line and the screen both show."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from playground.core import crash_bounds
+from playground.model_checker.result import Violation
+from playground.search.find import SearchOutcome
+from playground.text.english import listed, quantity
+from playground.text.property_names import full_title, verdict_phrase
+
+MAX_UNEXECUTED_LINES = 12
+
+PLURALS = {"crash": "crashes", "forgery": "forgeries", "loss": "losses"}
+
+
+class Sentence(NamedTuple):
+    """A sentence of a report. `indent` marks an item of a list."""
+
+    text: str
+    tone: Literal["", "good", "warn", "bad"] = ""
+    indent: int = 0
+
+
+def describe_scope(found: SearchOutcome) -> str:
+    """Describe the bounds, as in "all runs with at most 1 timer and at most 2 crashes"."""
+    options = found.options
+    kinds = {found.session.protocol.property(p).kind for p in options.properties}
+    timing = found.session.world.rules.model.timing
+    corrupt = options.corrupt
+    budgets = {
+        "timer": 0 if timing != "async" else None if kinds == {"eventually"} else options.timers,
+        "loss": options.drops,
+        "duplicate": options.duplicates,
+        "traitor": 0 if isinstance(corrupt, tuple) else crash_bounds.total(corrupt),
+        "forgery": options.forgeries,
+        "drift": options.drifts,
+    }
+    parts = [_describe_budget(name, most) for name, most in budgets.items() if most != 0]
+    parts += [f"traitor {pid}" for pid in corrupt] if isinstance(corrupt, tuple) else []
+    for name, most in crash_bounds.budgets(options.crashes).items():
+        parts += [_describe_budget("crash", most) + name.removeprefix("crashes")] if most else []
+    if timing == "timed":
+        horizon = options.horizon
+        parts.append("unbounded time" if horizon is None else f"at most {horizon} time units")
+    runs = f"{options.walks:,} random walks" if options.walks else "all runs"
+    return f"{runs} with {listed(parts)}" if parts else runs
+
+
+def _describe_budget(name: str, most: int | None) -> str:
+    plural = PLURALS.get(name, f"{name}s")
+    if most is None:
+        return f"any number of {plural}"
+    return f"at most {most} {name if most == 1 else plural}"
+
+
+def describe_effort(found: SearchOutcome) -> Iterator[Sentence]:
+    result = found.result
+    unit = "steps" if found.options.walks else "states"
+    workers = f", {quantity(result.workers, 'worker')}" if result.workers else ""
+    yield Sentence(
+        f"{result.states:,} {unit}, {result.transitions:,} transitions, depth {result.depth}, "
+        f"{result.seconds:.2f} s ({result.rate:,.0f} {unit} a second{workers})."
+    )
+    if result.symmetry:
+        yield Sentence(f"Symmetry: {result.symmetry}.")
+
+
+def describe_verdict(found: SearchOutcome, spelling: str, fuzz: str) -> list[Sentence]:
+    """Describe the result of a search for violations, beginning with the verdict.
+
+    spelling  formats an option and its value as the user types them, such as "--{} {}"
+    fuzz      the command that fuzzes from the same state
+    """
+    unpromised = [_describe_unpromised(broken) for broken in found.given_up]
+    if broken := found.result.violation:
+        return [*_describe_violation(found, broken), *unpromised]
+    if not found.session.properties:
+        head = [Sentence("The protocol has no properties to check.", "warn")]
+        return [*head, *_describe_coverage(found)]
+    return [
+        *_describe_completeness(found, spelling),
+        *unpromised,
+        *describe_caveats(found),
+        Sentence(f"For longer runs with every fault of the model: {fuzz}"),
+        *_describe_coverage(found),
+    ]
+
+
+def describe_caveats(found: SearchOutcome) -> list[Sentence]:
+    return [Sentence(caveat, "warn") for caveat in found.result.caveats()]
+
+
+def describe_stop(found: SearchOutcome, spelling: str) -> str:
+    """Say what stopped an incomplete search, as in "--time 20 stopped it"."""
+    bounds = found.options.bounds
+    match found.result.stopped:
+        case "interrupt":
+            return "it was interrupted"
+        case "memory":
+            option = spelling.format("memory", (bounds.memory or 0) // 1_000_000)
+        case "seconds":
+            option = spelling.format("time", f"{bounds.seconds:g}")
+        case "depth":
+            option = spelling.format("depth", bounds.depth)
+        case _:
+            option = spelling.format("states", bounds.states)
+    return f"{option} stopped it"
+
+
+def _describe_violation(found: SearchOutcome, broken: Violation) -> Iterator[Sentence]:
+    p = broken.property
+    phrase = verdict_phrase(p, broken.phrase().removeprefix(f"{p.name} "))
+    yield Sentence(f"{phrase}: {broken.why()}.", "bad" if found.bug else "warn")
+    # A dead end inside the model may be by design, as in two-phase commit, so it gets no verdict.
+    if found.bug or found.blame.left or p.kind != "eventually":
+        yield Sentence(found.blame.sentence(), "bad" if found.bug else "")
+
+
+def _describe_unpromised(broken: Violation) -> Sentence:
+    name = full_title(broken.property.name, broken.property.label)
+    steps = quantity(len(broken.trace), "step")
+    return Sentence(
+        f"{name} is not guaranteed here, and is violated after {steps}: {broken.why()}."
+    )
+
+
+def _describe_completeness(found: SearchOutcome, spelling: str) -> Iterator[Sentence]:
+    result = found.result
+    if result.complete:
+        verdict = "Complete under an assumption" if result.assumed else "Complete"
+        yield Sentence(f"{verdict}: no violation within these bounds.", "good")
+        if result.proof:
+            sets = f"{result.proof:,} sets of states"
+            yield Sentence(f"Proved with {sets} that cover every reachable state.")
+        if result.shifted:
+            states = f"{result.shifted:,} states"
+            yield Sentence(f"{states} were merged with others up to a shift of ballots.")
+        if result.cycle:
+            cycle = f"A run can repeat {result.cycle} steps forever without reaching the goal"
+            yield Sentence(f"{cycle}, but the goal always remains reachable.", "warn")
+    elif found.options.walks:
+        early = f" Not all walks were run: {describe_stop(found, spelling)}."
+        early = "" if result.stopped == "walks" else early
+        yield Sentence(f"No violation found.{early} Random walks do not cover every run.", "warn")
+    else:
+        unexplored = f"with {result.frontier:,} states unexplored"
+        yield Sentence(f"Incomplete: {describe_stop(found, spelling)}, {unexplored}.", "warn")
+        yield Sentence("No violation in the explored states.")
+        if result.no_proof:
+            yield Sentence(f"No proof for the remaining states: {result.no_proof}.")
+
+
+def _describe_coverage(found: SearchOutcome) -> Iterator[Sentence]:
+    """Name what a search did not exercise, such as goals never reached and lines never run."""
+    gaps = {
+        "Never reached": found.result.never_reached,
+        "Vacuously true, with nothing to check": found.result.unseen,
+        "Never forged, so not tested": found.unforged,
+        "Never had an effect": found.never_taken(),
+    }
+    yield from (Sentence(f"{gap}: {listed(names)}.") for gap, names in gaps.items() if names)
+    if lines := found.never_run():
+        yield Sentence("Lines that never ran:")
+        yield from (Sentence(str(line), indent=2) for line in lines[:MAX_UNEXECUTED_LINES])
+        if len(lines) > MAX_UNEXECUTED_LINES:
+            yield Sentence(f"and {len(lines) - MAX_UNEXECUTED_LINES} more", indent=2)

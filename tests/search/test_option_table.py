@@ -1,0 +1,66 @@
+"""The command line, the screen and the library take their options from one table."""
+
+from __future__ import annotations
+
+from dataclasses import fields, replace
+from inspect import signature
+
+import pytest
+
+from playground.protocol import Map
+from playground.search import Bounds, Faults, search
+from playground.search.inputs import asks
+from playground.search.option_table import OPTIONS
+from playground.search.options import SearchOptions
+from playground.search.report import answer
+from playground.search.request import SearchRequest, default_limits, read, run_request
+from tests.cli.conftest import Cli
+from tests.cli.conftest import cli as cli
+from tests.helpers import played, session
+
+ALIASES = [(option.name, option.alias) for option in OPTIONS.values() if option.alias]
+
+
+def test_the_defaults_of_the_flags_are_those_of_a_search() -> None:
+    options = SearchOptions.of({name: o.read(o.default) for name, o in OPTIONS.items()})
+    assert options.bounds == Bounds(seconds=20, memory=1_000_000_000)
+    assert replace(options, bounds=Bounds()) == SearchOptions()
+
+
+def test_the_screen_keeps_the_defaults_that_challenges_rely_on() -> None:
+    none = dict.fromkeys(("drops", "copies", "traitors", "forgeries"), 0)
+    effort = {"depth": None, "states": None, "time": 20, "memory": 500}
+    paxos = default_limits(session(), SearchRequest("search"))
+    assert paxos == Map(none | effort | {"crashes": 1, "recoveries": 1, "timers": 1})
+    assert default_limits(session(), SearchRequest("reach", "chosen"))["timers"] is None
+    assert default_limits(session("lease_service"), SearchRequest("search"))["horizon"] == 30
+
+
+def test_the_library_takes_each_option_where_the_table_says() -> None:
+    places = {
+        f"{kind.__name__}.{field.name}" for kind in (Faults, Bounds) for field in fields(kind)
+    }
+    places |= set(signature(search).parameters)
+    assert {option.library for option in OPTIONS.values()} - places == {""}
+
+
+@pytest.mark.parametrize("names", ALIASES, ids=lambda names: names[0])
+def test_both_spellings_work_in_both_places(cli: Cli, names: tuple[str, str]) -> None:
+    one, other = (read(session(), f"search {name}=1") for name in names)
+    assert one == other and [*one.given.values()] == [1]
+    small = ("search", "om", "--set", "n=3", "--depth", "1")
+    scopes = {cli(*small, f"--{name}", "1").out.splitlines()[0] for name in names}
+    assert len(scopes) == 1 and "at most 1" in scopes.pop()
+
+
+@pytest.mark.parametrize("bug", [{}, {"bug": "decide_on_accept"}], ids=["clean", "violation"])
+def test_the_screen_and_the_command_report_in_the_same_words(cli: Cli, bug: dict[str, str]) -> None:
+    setup = {"proposers": 1, "acceptors": 2, **bug}
+    sets = [word for name, value in setup.items() for word in ("--set", f"{name}={value}")]
+    printed = cli("search", "paxos", *sets, "--timers", "0").out
+    run = played("paxos", setup=setup)
+    request = read(run, "search crashes=0 timers=0")
+    report = answer(run, request, run_request(run, request, asks(run)))
+    own = ("Bounds: ", "For longer runs", "Shortest counterexample: ")
+    shared = [each.text for each in report.grounds[:-1] if not each.text.startswith(own)]
+    assert shared and [text for text in (report.head, *shared) if text not in printed] == []
