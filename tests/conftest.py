@@ -6,6 +6,7 @@ import gc
 import logging
 import os
 import re
+import signal
 from collections import defaultdict
 from collections.abc import Iterator
 from hashlib import blake2b
@@ -24,6 +25,10 @@ settings.load_profile("seeded")
 
 # Else each subprocess of a test would compile the whole project again.
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+
+# A shell starts background jobs with Ctrl-C ignored, which the processes of tests would inherit.
+if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
+    signal.signal(signal.SIGINT, signal.default_int_handler)
 
 HERE = Path(__file__).parent
 LONG_RUNS = (

@@ -35,7 +35,10 @@ def cli(capfd: pytest.CaptureFixture[str]) -> Cli:
     """Run a command line in this process, without a terminal."""
 
     def call(*arguments: str | Path) -> Ran:
-        status = run([str(a) for a in arguments])
+        words = [str(a) for a in arguments]
+        if words[:1] in (["search"], ["fuzz"]):  # so that a slow machine gives the same verdict
+            words[1:1] = ["--time", "150"]
+        status = run(words)
         out, err = capfd.readouterr()
         return Ran(status, out, err)
 

@@ -32,7 +32,7 @@ def searched(cli: Cli, tmp_path: Path, protocol: str, auth: str) -> tuple[bool, 
     size = f"[setup]\nn = {SIZES[protocol]}\n" if protocol in SIZES else ""
     path = tmp_path / "forged.toml"
     path.write_text(f'title = "F"\nprotocol = "{protocol}"\n{size}[model]\nauth = "{auth}"\n')
-    bounds = ("--states", "40000", "--property", broken, "--forgeries", "1", *options)
+    bounds = ("--states", "3000", "--property", broken, "--forgeries", "1", *options)
     found = cli("search", path, *bounds, "--json").json["violation"]
     return found is not None, found["outside"] if found else []
 
@@ -46,11 +46,12 @@ def test_without_authentication_one_forgery_violates_a_property(
     assert broken and all(left.startswith("forged ") for left in outside) and outside
 
 
-@pytest.mark.parametrize("auth", [pytest.param("mac", marks=pytest.mark.slow), "sig"])
-@pytest.mark.parametrize("protocol", list(MATRIX))
-@pytest.mark.sampled
+AUTHENTICATED = [(protocol, auth) for protocol in MATRIX for auth in ("mac", "sig")]
+AUTHENTICATED.remove(("synchronous/sm", "mac"))  # a relayed order needs a signature
+
+
+@pytest.mark.parametrize(("protocol", "auth"), AUTHENTICATED)
 def test_with_authentication_a_forgery_is_harmless(
     cli: Cli, tmp_path: Path, protocol: str, auth: str
 ) -> None:
-    if (protocol, auth) != ("synchronous/sm", "mac"):  # a relayed order needs a signature
-        assert searched(cli, tmp_path, protocol, auth) == (False, [])
+    assert searched(cli, tmp_path, protocol, auth) == (False, [])

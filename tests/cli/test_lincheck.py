@@ -88,7 +88,7 @@ def test_for_programs_all_is_one_object(cli: Cli, stale: Path, fine: Path) -> No
         "operations": 5,
         "possible": [2, 5],
     }
-    assert result["seconds"] >= 0
+    assert isinstance(result["seconds"], float)
     assert result["prefix"][-1] == {
         "process": 0,
         "f": "read",

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import re
-import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 from runpy import run_path
 
@@ -353,32 +351,18 @@ def test_it_finds_the_same_under_every_hash_seed() -> None:
 LONG = ("consensus/paxos", *TWO, "--timers", "2")
 
 
-def test_ctrl_c_reports_what_was_covered() -> None:
-    command = [sys.executable, "-m", "playground", "search", *LONG]
-    running = subprocess.Popen(
-        command, cwd=ROOT, env=environment(), stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-        text=True,
-    )  # fmt: skip
-    time.sleep(3)
-    running.send_signal(signal.SIGINT)
-    out, err = running.communicate(timeout=30)
-    assert running.returncode == 130
-    if out:  # it had begun by then
-        assert "it was interrupted, with" in out and "No violation in the explored states." in out
-    assert "Traceback" not in err
-
-
-@pytest.mark.slow
-def test_a_terminal_sees_how_far_it_is() -> None:
-    command = ["-m", "playground", "search", *LONG, "--time", "4"]
+def test_a_terminal_shows_progress_and_ctrl_c_reports_what_was_covered() -> None:
+    command = ["-m", "playground", "search", *LONG, "--time", "150"]
     screen = pexpect.spawn(
-        sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=40
+        sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=150
     )
     screen.expect("states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
-    screen.expect("--time 4 stopped it")
+    screen.sendintr()
+    screen.expect("it was interrupted, with [0-9,]+ states unexplored")
+    screen.expect("No violation in the explored states.")
     screen.expect(pexpect.EOF)
     screen.close()
-    assert screen.exitstatus == 0
+    assert screen.exitstatus == 130
 
 
 def test_it_starts_as_fast_as_a_list() -> None:

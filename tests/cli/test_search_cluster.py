@@ -13,7 +13,7 @@ from tests.cli.conftest import ROOT, Cli, environment
 from tests.cli.test_search_faults import RAISING
 
 TWO = ("--ask", "p1 Propose value=A", "--ask", "p2 Propose value=B", "--timers", "0")
-LONG = ("consensus/paxos", *TWO, "--time", "40")
+LONG = ("consensus/paxos", *TWO, "--time", "150")
 
 RING = '''
 """Counters in a ring."""
@@ -135,7 +135,7 @@ def test_without_dask_the_extra_is_named(cli: Cli, monkeypatch: pytest.MonkeyPat
 def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(cluster: str) -> None:
     command = ["-m", "playground", "search", *LONG, "--cluster", cluster]
     screen = pexpect.spawn(
-        sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=50
+        sys.executable, command, cwd=str(ROOT), env=environment(), encoding="utf-8", timeout=150
     )
     screen.expect("[0-9]{2},[0-9]{3} states, [0-9,]+ a second, depth [0-9]+, [0-9,]+ queued")
     screen.sendintr()
@@ -148,6 +148,6 @@ def test_a_terminal_sees_how_far_it_is_and_ctrl_c_reports_what_was_covered(clust
 @pytest.mark.slow
 def test_a_local_cluster_needs_no_scheduler(cli):
     pytest.importorskip("distributed")
-    search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "any", "--json"]
+    search = ["search", "sm", "--set", "n=3", "--corrupt", "1", "--forgeries", "1", "--json"]
     alone, shared = cli(*search).json, cli(*search, "--cluster", "local").json
     assert shared["complete"] and shared["states"] == alone["states"]

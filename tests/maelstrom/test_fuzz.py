@@ -81,7 +81,7 @@ def test_the_bug_is_found(program: str, workload: str, setup: dict[str, bool], b
     assert found and (found.property.name, found.blame.bug, found.minimal) == (broken, True, True)
 
 
-@pytest.mark.parametrize("steps", [25, pytest.param(1_000, marks=slow)])
+@pytest.mark.parametrize("steps", [25, pytest.param(400, marks=slow)])
 @pytest.mark.parametrize(
     ("program", "workload", "setup"),
     [

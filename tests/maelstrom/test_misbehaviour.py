@@ -44,8 +44,8 @@ def test_misbehaviour_is_a_violation_that_can_be_undone(
     program = echo_program("if body['echo'] == 'bad':\n    " + action)
     session = opened(program, nodes=1)
     with monkeypatch.context() as patch:
-        patch.setattr(LIMITS, "cpu_seconds", 0.2 if "computed" in sentence else 3)
-        patch.setattr(LIMITS, "blocked_seconds", 0.3 if sentence.startswith(("bl", "cl")) else 3)
+        patch.setattr(LIMITS, "cpu_seconds", 0.2 if "computed" in sentence else 60)
+        patch.setattr(LIMITS, "blocked_seconds", 0.3 if sentence.startswith(("bl", "cl")) else 60)
         for line in ASK:
             session.say(line)
     assert violations(session)["well_behaved"].startswith(f"n0 {sentence}")
