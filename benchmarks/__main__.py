@@ -6,13 +6,11 @@ import argparse
 import sys
 
 from benchmarks import (
-    growth,
     histories,
-    memory,
+    long_run,
     programs,
     questions,
     search,
-    seek,
     sizes,
     startup,
     step,
@@ -21,9 +19,7 @@ from benchmarks.measure import HEADING
 
 BENCHMARKS = {
     "step": step,
-    "memory": memory,
-    "growth": growth,
-    "seek": seek,
+    "long_run": long_run,
     "startup": startup,
     "histories": histories,
     "sizes": sizes,
@@ -37,7 +33,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m benchmarks")
     parser.add_argument("--only", choices=BENCHMARKS, help="run one of them")
     parser.add_argument(
-        "--scale", type=float, default=1.0, help="workload size; 1 is a million steps"
+        "--scale", type=float, default=1.0, help="the size of the workloads, relative to the usual"
     )
     wanted = parser.parse_args()
     print("CPU time. Each figure is compared with a baseline measured in the same run.\n")

@@ -1,55 +1,46 @@
-"""The baseline for a step: the same handlers, run in place from a heap of messages.
+"""A bare event loop, whose speed stands for that of the machine.
 
 It keeps no history, ids or costs, and checks no properties.
 """
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from heapq import heappop, heappush
-from random import Random
-from typing import Any
 
-from playground.protocol import Nodes
-from playground.protocol.roles import awake
-
-Delay = Callable[[], float]
+EVENTS = 200_000
 
 
-def fifo() -> Delay:
-    """Return a constant delay, so that messages arrive in the order sent."""
-    return lambda: 0
+class Gossip:
+    """A node that updates a map and a logical clock, and forwards each message."""
+
+    def __init__(self, peers: list[int]) -> None:
+        self.peers = peers
+        self.clock = 0
+        self.heard: dict[int, int] = {}
+
+    def hear(self, send: Callable[[int, tuple[int, int]], None], src: int, clock: int) -> None:
+        self.heard[src] = clock
+        self.clock = max(self.clock, clock) + 1
+        send(self.peers[self.clock % len(self.peers)], (src, self.clock))
 
 
-def random(in_flight: int) -> Delay:
-    """Return a random delay of up to `in_flight` steps, which reorders the whole queue."""
-    draw = Random(1).random
-    return lambda: draw() * in_flight
+def measure_event_rate(events: int = EVENTS) -> float:
+    """Return the events per CPU second of a heap-based event loop without history."""
+    nodes = [Gossip([peer for peer in range(5) if peer != i]) for i in range(5)]
+    heap: list[tuple[int, int, int, tuple[int, int]]] = []
+    now = number = 0
 
+    def send(dst: int, message: tuple[int, int]) -> None:
+        nonlocal number
+        number += 1
+        heappush(heap, (now + 1 + number % 7, number, dst, message))
 
-class Baseline:
-    """A run without history or undo."""
-
-    def __init__(self, nodes: Nodes, delay: Delay) -> None:
-        self.nodes: dict[str, Any] = {node.pid: awake(node) for node in nodes}
-        self._heap: list[tuple[float, int, str, str, Any]] = []
-        self._number = 0
-        self._delay = delay
-        for pid, (node, effects) in self.nodes.items():
-            node.start()
-            for send in effects:
-                heappush(self._heap, (delay(), self._number, pid, send.to, send.message))
-                self._number += 1
-            effects.clear()
-
-    def run(self, steps: int) -> None:
-        heap, nodes, number, delay = self._heap, self.nodes, self._number, self._delay
-        for _ in range(steps):
-            _, _, src, dst, message = heappop(heap)
-            node, effects = nodes[dst]
-            getattr(node, node.handlers[type(message)])(src, *message)
-            for send in effects:
-                heappush(heap, (number + delay(), number, dst, send.to, send.message))
-                number += 1
-            effects.clear()
-        self._number = number
+    for i in range(10):
+        send(i % 5, (i % 5, 0))
+    began = time.process_time()
+    for _ in range(events):
+        now, _, dst, (src, clock) = heappop(heap)
+        nodes[dst].hear(send, src, clock)
+    return events / (time.process_time() - began)

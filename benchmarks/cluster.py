@@ -15,11 +15,11 @@ from distributed import LocalCluster
 
 from playground.catalog.catalog import load
 from playground.model_checker.result import Result
-from playground.search import Bounds, Faults, search
+from playground.search import Bounds, search
 from playground.search.find import find_violation
 from playground.search.options import SearchOptions
 from playground.session.session import Session
-from tests.model_checker.models import agreement, paxos
+from protocols.consensus import paxos
 
 WORKERS = 2
 ROUNDS = 2
@@ -30,13 +30,12 @@ Search = Callable[[str], Result]
 
 def traitors(cluster: str) -> Result:
     """Run one search for each general that may be the traitor."""
-    quarry = SearchOptions(corrupt=1, forgeries=2, bounds=Bounds(), cluster=cluster)
-    return find_violation(Session(load("synchronous/om"), {"n": 4}), quarry).result
+    options = SearchOptions(corrupt=1, forgeries=2, bounds=Bounds(), cluster=cluster)
+    return find_violation(Session(load("synchronous/om"), {"n": 4}), options).result
 
 
 def walks(cluster: str) -> Result:
-    start = paxos(K=2, acceptors=5)
-    return search(start, [agreement], Faults(), Bounds(), walks=WALKS, cluster=cluster)
+    return search(paxos, bounds=Bounds(), setup={"acceptors": 5}, walks=WALKS, cluster=cluster)
 
 
 def measured(name: str, wanted: Search, address: str) -> None:

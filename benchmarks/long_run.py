@@ -1,59 +1,62 @@
-"""Time and memory of a million-step run, measured in a separate process."""
+"""Time and memory of a long live run of Raft, measured in a separate process."""
 
 from __future__ import annotations
 
 import gc
 import json
 import sys
-from functools import cache
+from collections.abc import Iterator
+from functools import partial
 from random import Random
 from statistics import median
-from typing import Any
 
-from benchmarks.measure import baseline, child, cpu, gossip, resident, schedule, timed
+from benchmarks.baseline import measure_event_rate
+from benchmarks.measure import Figure, child, cpu, resident, start_session, timed
+from playground.session.history import RECENT
 
-STEPS = 1_000_000
+STEPS = 100_000
 CHUNKS = 10
-SEEKS = 40
+SEEKS = 20
 
 
-@cache
-def long_run(in_flight: int, scale: float) -> dict[str, Any]:
-    """Return the measurements of a long run, cached for all benchmarks that use them."""
-    facts: dict[str, Any] = child("benchmarks.long_run", in_flight, int(STEPS * scale))
-    return facts
+def figures(scale: float) -> Iterator[Figure]:
+    run = child("benchmarks.long_run", max(int(STEPS * scale), 1_000))
+    early, late = (f"{run[when]:.0f} bare events" for when in ("early", "late"))
+    yield Figure("late step to early step", late, early, run["late"] / run["early"], 1.2)
+    yield Figure("memory per step", f"{run['bytes']:.0f} B", "", run["bytes"], 64, "B")
+    undo, seek, step = 1e6 * run["undo"], 1e3 * run["slowest seek"], 1e6 * run["step"]
+    yield Figure("undo", f"{undo:.1f} us", f"{step:.0f} us, a step", undo / step, 1)
+    rerun = f"{run['seconds']:.1f} s, a rerun"
+    yield Figure("slowest seek", f"{seek:.0f} ms", rerun, 1e3 * seek / step, 1_500, "steps")
 
 
-def measure(in_flight: int, steps: int) -> dict[str, Any]:
-    """Measure a long run: times in seconds, memory in bytes per step."""
-    session, order = gossip(in_flight), schedule("fifo")
-    bare = baseline(session, "fifo", in_flight)
+def measure(steps: int) -> dict[str, float]:
+    """Measure a long run: times in seconds or in bare events, memory in bytes per step."""
+    session = start_session("raft")
+    session.say(f"run live {2 * RECENT}")  # fills the cache of recent states, whose size is fixed
     chunk = steps // CHUNKS
-    bare.run(chunk)  # so that its memory is there before ours is measured
     gc.collect()
     before = resident()
-    turns = [
-        (cpu(lambda: session.run(order, chunk)), cpu(lambda: bare.run(chunk)))
-        for _ in range(CHUNKS)
-    ]
+    run = partial(session.say, f"run live {chunk}")
+    turns = [(cpu(run), measure_event_rate(20_000)) for _ in range(CHUNKS)]
     grown = resident() - before
+    costs = [seconds / chunk * events for seconds, events in turns]
     history, draw = session.history, Random(1)
-    undos = [timed(history.undo) for _ in range(SEEKS)]
-    seeks = []
+    undos, seeks = [], []
     for _ in range(SEEKS):
-        target = draw.randrange(1, history.branch.tip)
-        seeks.append(timed(lambda step=target: history.go(step)))  # type: ignore[misc]
+        seeks.append(timed(partial(history.go, draw.randrange(1, history.branch.tip))))
         undos.append(timed(history.undo))
+    seconds = sum(seconds for seconds, _ in turns)
     return {
         "bytes": grown / steps,
-        "ratios": [ours / least for ours, least in turns],
-        "bare step": median(least for _, least in turns) / chunk,
+        "early": median(costs[: CHUNKS // 2]),
+        "late": median(costs[CHUNKS // 2 :]),
+        "seconds": seconds,
+        "step": seconds / steps,
         "undo": median(undos),
-        "slowest undo": max(undos),
-        "seek": median(seeks),
         "slowest seek": max(seeks),
     }
 
 
 if __name__ == "__main__":
-    print(json.dumps(measure(int(sys.argv[1]), int(sys.argv[2]))))
+    print(json.dumps(measure(int(sys.argv[1]))))

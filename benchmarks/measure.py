@@ -15,13 +15,12 @@ from statistics import median
 from time import process_time
 from typing import Any
 
-from benchmarks.baseline import Baseline, Delay, fifo, random
 from playground.catalog.catalog import load
 from playground.session.history import gc_paused
-from playground.session.schedule import FairSchedule, RandomSchedule
 from playground.session.session import Session
+from playground.session.simulate import workload
+from playground.session.transitions import MessageAction
 
-GOSSIP = Path(__file__).with_name("gossip.py")
 ROOT = Path(__file__).parent.parent
 
 
@@ -56,20 +55,21 @@ class Figure:
 HEADING = f"{'':<38} {'measured':>14} {'baseline':>20} {'':>12}  target"
 
 
-def gossip(in_flight: int) -> Session:
-    """Return a five-node gossip session that keeps `in_flight` messages in flight."""
-    times = max(1, in_flight // 1000)
-    return Session(load(str(GOSSIP)), {"each": in_flight // 5 // times, "times": times})
+def start_session(protocol: str, **setup: int) -> Session:
+    """Return a session of a bundled protocol, with its workload submitted."""
+    session = Session(load(protocol), setup)
+    for line in workload(session):
+        session.say(line)
+    return session
 
 
-def schedule(policy: str) -> FairSchedule | RandomSchedule:
-    return FairSchedule() if policy == "fifo" else RandomSchedule(1)
-
-
-def baseline(session: Session, policy: str, in_flight: int) -> Baseline:
-    """Return the baseline event loop for the session's nodes."""
-    delay: Delay = fifo() if policy == "fifo" else random(in_flight)
-    return Baseline(session.nodes, delay)
+def flood(session: Session, in_flight: int) -> None:
+    """Run until a message is in flight, and duplicate it until there are `in_flight`."""
+    while not session.state.flights:
+        session.say("run live 1")
+    duplicate = MessageAction("duplicate", min(session.state.flights))
+    for _ in range(in_flight - len(session.state.flights)):
+        session.history.do(duplicate)
 
 
 def timed(work: Callable[[], object]) -> float:

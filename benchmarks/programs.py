@@ -12,7 +12,7 @@ from time import process_time
 
 import psutil
 
-from benchmarks.measure import ROOT, Figure
+from benchmarks.measure import ROOT, Figure, flood, start_session
 from playground.catalog.program_file import ProgramFile
 from playground.maelstrom.reactions import stop_all
 from playground.session.schedule import FairSchedule
@@ -48,9 +48,10 @@ def _delivery_seconds(session: Session) -> float:
 
 
 def _delivery(count: int) -> Figure:
-    """The baseline is the same program without a shim, plus a delivery in a Python model."""
+    """The baseline is the same program without a shim, plus a delivery in Raft."""
     program = Session(load(f"node:echo:{EXAMPLES / 'echo.py'}"))
-    model = Session(load(str(ROOT / "benchmarks" / "gossip.py")), {"each": 1})
+    model = start_session("raft")
+    flood(model, count)
     command, pipe = [sys.executable, str(EXAMPLES / "echo.py")], subprocess.PIPE
     ours, pipes, steps = [], [], []
     with subprocess.Popen(command, stdin=pipe, stdout=pipe) as bare:

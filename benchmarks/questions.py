@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from time import process_time
 
+from benchmarks.baseline import measure_event_rate
 from benchmarks.measure import Figure
-from benchmarks.search import baseline
 from docs.generate.bugs import report_of
 
 QUESTIONS = {
@@ -39,4 +39,6 @@ def figures(scale: float) -> Iterator[Figure]:
         report = report_of(command, "--time 120")
         seconds = process_time() - began if report["complete"] else float("inf")
         states = f"{report['states']:,} states"
-        yield Figure(question, states, f"{baseline():,.0f} events/s", seconds, target, "s")
+        yield Figure(
+            question, states, f"{measure_event_rate():,.0f} events/s", seconds, target, "s"
+        )

@@ -1,4 +1,4 @@
-"""Speed and memory of the exhaustive search.
+"""Speed and memory of the exhaustive search, on bundled protocols.
 
 To be independent of the machine, speed is given in states per event of a bare event loop. Both are
 measured alternately, in CPU time.
@@ -6,119 +6,73 @@ measured alternately, in CPU time.
 
 from __future__ import annotations
 
-import gc
 import sys
-import time
 import tracemalloc
-from collections.abc import Callable, Iterator
-from functools import partial
-from heapq import heappop, heappush
+from collections.abc import Iterator
 from statistics import median
+from time import process_time
 
-from benchmarks.measure import Figure, cpu_of, timed
-from playground.core import World
-from playground.model_checker.engine import run
-from playground.model_checker.result import Result
-from tests.model_checker.models import agreement, paxos
+from benchmarks.baseline import measure_event_rate
+from benchmarks.measure import Figure, cpu_of
+from docs.generate.bugs import report_of
 
-EVENTS = 200_000
-ROUNDS = 5
+ROUNDS = 3
 
-SMALL, LARGE = 200 / 800, 120 / 800
-"""Target states per baseline event, for 101,408 and for 1,945,556 states."""
+NO_PROOF = "--depth 999 --time 600"
+"""A depth bound turns proofs off, so that only the exhaustive search is measured."""
 
-BYTES = 200
+PAXOS = "paxos --set acceptors=4"
+
+SEARCHES = {
+    "Paxos": (PAXOS, 0.05),
+    "2PC": ("two_phase_commit --set participants=4 --crashes 1 --states 300000", 0.04),
+    "Raft": ("raft --timers 2 --states 300000", 0.03),
+    "PBFT": ("pbft --timers 2 --states 300000", 0.03),
+}
+"""The arguments of `playground search`, and the target in states per baseline event."""
+
+STATE_BYTES = 300
 """Target memory per state."""
 
-SECONDS = 0.5
-"""Target time to find a bug at depth 18."""
+SYMMETRY_GAIN = 3.0
+"""Target speed-up from `--symmetry Acceptor`."""
 
-FEWER = 8.0
-"""Target speed-up from the default reductions and symmetry."""
-
-START = 0.4
-"""Target start-up time beyond that of `playground list`, in seconds."""
+START_SECONDS = 0.4
+"""Target start-up time beyond that of `playground list`."""
 
 
-class Gossip:
-    """A plain Python version of the node in benchmarks/gossip.py."""
-
-    def __init__(self, peers: list[int]) -> None:
-        self.peers = peers
-        self.clock = 0
-        self.heard: dict[int, int] = {}
-
-    def hear(self, send: Callable[[int, tuple[int, int]], None], src: int, clock: int) -> None:
-        self.heard[src] = clock
-        self.clock = max(self.clock, clock) + 1
-        send(self.peers[self.clock % len(self.peers)], (src, self.clock))
+def time_search(arguments: str) -> tuple[int, float]:
+    """Return the states and the CPU seconds of a search."""
+    began = process_time()
+    states = report_of(arguments, NO_PROOF)["states"]
+    return states, process_time() - began
 
 
-def baseline(events: int = EVENTS) -> float:
-    """Return the events per CPU second of a heap-based event loop without history."""
-    nodes = [Gossip([peer for peer in range(5) if peer != i]) for i in range(5)]
-    heap: list[tuple[int, int, int, tuple[int, int]]] = []
-    now = number = 0
-
-    def send(dst: int, message: tuple[int, int]) -> None:
-        nonlocal number
-        number += 1
-        heappush(heap, (now + 1 + number % 7, number, dst, message))
-
-    for i in range(10):
-        send(i % 5, (i % 5, 0))
-    began = time.process_time()
-    for _ in range(events):
-        now, _, dst, (src, clock) = heappop(heap)
-        nodes[dst].hear(send, src, clock)
-    return events / (time.process_time() - began)
-
-
-def rate(search: Callable[[], Result]) -> float:
-    """Return the states per CPU second of a search."""
-    began = time.process_time()
-    states = search().states
-    return states / (time.process_time() - began)
-
-
-def full(start: World) -> Callable[[], Result]:
-    """Return an exact search that checks one invariant and records counterexample paths."""
-    return lambda: run(start, [agreement], exact=True)
-
-
-def memory(start: World) -> float:
-    """Return the peak bytes per state of a search."""
-    gc.collect()
-    tracemalloc.start()
-    states = run(start, [agreement], exact=True).states
-    peak = tracemalloc.get_traced_memory()[1]
-    tracemalloc.stop()
-    return peak / states
-
-
-def hunt() -> float:
-    """Return the CPU seconds needed to find a Paxos bug at depth 18."""
-    began = time.process_time()
-    assert run(paxos(bug=True), [agreement]).violation is not None
-    return time.process_time() - began
-
-
-def paired(name: str, search: Callable[[], Result], rounds: int, target: float) -> Figure:
-    pairs = [(baseline(), rate(search)) for _ in range(rounds)]
+def measure_rate(name: str, rounds: int) -> Figure:
+    arguments, target = SEARCHES[name]
+    turns = [(measure_event_rate(), *time_search(arguments)) for _ in range(rounds)]
     return Figure(
-        name,
-        f"{median(s for _, s in pairs):,.0f} st/s",
-        f"{median(f for f, _ in pairs):,.0f} ev/s",
-        median(s / f for f, s in pairs),
+        f"search, {name}, {turns[0][1]:,} states",
+        f"{median(states / seconds for _, states, seconds in turns):,.0f} st/s",
+        f"{median(events for events, _, _ in turns):,.0f} ev/s",
+        median(states / seconds / events for events, states, seconds in turns),
         target,
         at_least=True,
     )
 
 
-def quicker(name: str, search: Callable[[], Result], than: float, target: float) -> Figure:
-    """Return the speed-up of a search over a baseline of `than` seconds."""
-    seconds = timed(search)
-    return Figure(name, f"{seconds:.2f} s", f"{than:.2f} s", than / seconds, target, at_least=True)
+def measure_memory() -> Figure:
+    tracemalloc.start()
+    states, _ = time_search(PAXOS)
+    size = tracemalloc.get_traced_memory()[1] / states
+    tracemalloc.stop()
+    return Figure("peak memory per state, Paxos", f"{size:.0f} B", "", size, STATE_BYTES, "B")
+
+
+def measure_symmetry() -> Figure:
+    (_, reduced), (_, full) = time_search(f"{PAXOS} --symmetry Acceptor"), time_search(PAXOS)
+    times = f"{reduced:.2f} s", f"{full:.2f} s"
+    return Figure("Paxos with symmetry", *times, full / reduced, SYMMETRY_GAIN, at_least=True)
 
 
 def start_up(times: int) -> Figure:
@@ -131,23 +85,15 @@ def start_up(times: int) -> Figure:
         f"{median(a for a, _ in pairs):.2f} s",
         f"{median(b for _, b in pairs):.2f} s",
         median(a - b for a, b in pairs),
-        START,
+        START_SECONDS,
         "s",
     )
 
 
 def figures(scale: float) -> Iterator[Figure]:
     rounds = max(1, round(ROUNDS * scale))
-    yield paired("search, 101,408 states", full(paxos()), rounds, SMALL)
-    held = memory(paxos())
-    yield Figure("memory of a search, a state", f"{held:.0f} B", "", held, BYTES, "B")
-    seconds = median(hunt() for _ in range(rounds))
-    yield Figure("bug hunt, 18 steps", f"{seconds:.3f} s", "", seconds, SECONDS, "s")
-    yield start_up(max(3, 2 * rounds))
-    if scale < 1:
-        return
-    large = paxos(acceptors=4)
-    yield paired("search, 1,945,556 states", full(large), 1, LARGE)
-    exact = timed(full(large))
-    fewer = partial(run, large, [agreement], symmetry="Acceptor")
-    yield quicker("the same with reductions", fewer, exact, FEWER)
+    for name in SEARCHES:
+        yield measure_rate(name, rounds)
+    yield measure_memory()
+    yield measure_symmetry()
+    yield start_up(3 * rounds)

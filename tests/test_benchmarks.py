@@ -2,29 +2,26 @@
 
 from __future__ import annotations
 
-from benchmarks import baseline, measure, startup
-from benchmarks.measure import GOSSIP, Figure
-from playground.catalog.catalog import load
-from playground.session.schedule import FairSchedule
-from playground.session.session import Session
+from benchmarks import measure, startup, step
+from benchmarks.measure import Figure
 
 
-def test_the_floor_runs_the_same_system_as_the_session() -> None:
-    session = Session(load(str(GOSSIP)), {"each": 1})
-    bare = baseline.Baseline(session.nodes, baseline.fifo())
-    session.run(FairSchedule(), 1000)
-    bare.run(1000)
-    for pid, node in session.world.nodes.items():
-        twin = bare.nodes[pid][0]
-        assert {name: getattr(twin, name) for name in twin.names()} == vars(node)
+def test_the_baseline_of_a_step_repeats_every_handler_call(monkeypatch) -> None:
+    session = measure.start_session("raft")
+    first = session.state.step
+    session.say("run random 200")
+    steps = session.history.walk(first + 1, session.state.step)
+    expected = [taken for _, result in steps for taken in result.step.node_steps]
+    repeated, handled = [], step.handled
+    monkeypatch.setattr(step, "handled", lambda *call: repeated.extend(handled(*call)))
+    step.record_handlers(session, first)()
+    assert len(repeated) > 100 and repeated == expected
 
 
-def test_the_gossip_keeps_as_many_messages_in_flight_as_it_is_told() -> None:
-    for in_flight in (10, 1000, 2000):
-        session = measure.gossip(in_flight)
-        session.run(measure.schedule("random"), 300)
-        assert len(session.state.flights) == in_flight
-        assert session.state.broken == ()
+def test_a_flood_leaves_the_given_number_of_messages_in_flight() -> None:
+    session = measure.start_session("raft")
+    measure.flood(session, 100)
+    assert len(session.state.flights) == 100
 
 
 def test_a_figure_says_whether_its_target_is_met() -> None:
