@@ -10,6 +10,7 @@ from playground.protocol import (
     Input,
     Map,
     Message,
+    Model,
     Pid,
     Property,
     Role,
@@ -18,6 +19,7 @@ from playground.protocol import (
     stable,
     upon,
 )
+from playground.protocol.memory import Memory
 from playground.search import Faults, search
 
 
@@ -125,3 +127,41 @@ def test_a_property_may_count_layers_without_reading_their_fields() -> None:
     start = begin([Whole("p", Part("p"))])
     two = never(lambda system: len(system.all(Part)) == 2)
     assert search(start, [two], asks=[("p", Open(1)), ("p", Open(2))]).violation
+
+
+class Adder(Role):
+    accesses: int
+
+    def start(self) -> None:
+        for _ in range(self.accesses):
+            self.send(Order(), to="counter")
+
+
+class LateAdder(Adder):
+    def start(self) -> None:
+        self.set_timer(Pause())
+
+    @upon(Pause)
+    def add(self) -> None:
+        super().start()
+
+
+class Counter(Memory):
+    value: int = 0
+
+    @upon(Order)
+    def add(self, src: Pid) -> None:
+        self.value += 1
+
+
+@pytest.mark.parametrize("accesses", [2, 5])  # five overflow the initial width of a counter
+@pytest.mark.parametrize("adder", [Adder, LateAdder])
+@pytest.mark.parametrize("timing", ["async", "rounds"])
+def test_equal_memory_accesses_each_take_effect_once_on_duplicating_links(timing, adder, accesses):
+    start = begin([adder("p", accesses), Counter("counter")], Model(timing))
+
+    def reaches(value: int) -> bool:
+        p = never(lambda system: system.all(Counter)[0].value == value)
+        return search(start, [p], copies=True).violation is not None
+
+    assert reaches(accesses) and not reaches(accesses + 1)

@@ -207,9 +207,9 @@ class Layout:
         if self.fifo:
             network = PackedFifo(self.pids, bits, widths.queue)
         elif self.copies:
-            network = MonotonicBag(self.pids, bits, self.start.rules.memory)
+            network = MonotonicBag(self.pids, bits, widths.copies, self.start.rules)
         elif self.merges:
-            network = Once(self.pids, bits, self.start.rules.memory)
+            network = Once(self.pids, bits, widths.copies, self.start.rules)
         else:
             network = PackedBag(self.pids, bits, widths.copies)
         if not self.behaviour.traces:

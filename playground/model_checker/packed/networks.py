@@ -19,6 +19,7 @@ from typing import Any, NamedTuple
 
 from playground.core import Action, Envelope
 from playground.core.network import Link
+from playground.core.world import Rules
 from playground.protocol import Pid
 
 Steps = tuple[Any, ...]
@@ -188,35 +189,45 @@ class PackedBag:
         slot = self._slots.get(envelope)
         if slot is None:
             i = self._index[envelope.dst]
-            at = self._bits.field(self._width + 1)
-            slot = _Slot(envelope, 1 << at, (1 << self._width) - 1 << at)
+            width = self._counter_width(envelope)
+            at = self._bits.field(width + 1)
+            slot = _Slot(envelope, 1 << at, (1 << width) - 1 << at)
             self._slots[envelope] = slot
             self._of[i].append(slot)
-            self._by_bit |= dict.fromkeys(range(at, at + self._width), slot)
+            self._by_bit |= dict.fromkeys(range(at, at + width), slot)
             self.inbox[i] |= slot.mask
             self._sent[envelope.src] = self.sent_by(envelope.src) | slot.mask
-            self.guard |= 1 << at + self._width
+            self.guard |= 1 << at + width
         return slot
+
+    def _counter_width(self, envelope: Envelope) -> int:
+        return self._width
 
 
 class MonotonicBag(PackedBag):
-    """A monotonic network: a message that was sent can arrive any number of times."""
+    """A monotonic network: a message that was sent can arrive any number of times.
 
-    def __init__(self, pids: Sequence[Pid], bits: Bits, memory: frozenset[Pid]) -> None:
-        super().__init__(pids, bits, 1)
-        self._memory = memory
+    Accesses to shared memory are never duplicated, so they keep their counters: two equal accesses
+    take effect exactly twice.
+    """
+
+    def __init__(self, pids: Sequence[Pid], bits: Bits, width: int, rules: Rules) -> None:
+        super().__init__(pids, bits, width)
+        self._is_access = rules.accesses
 
     def take(self, envelope: Envelope, world: int) -> int:
-        """Leave the message in flight, unless it is a memory access, which is never duplicated."""
-        if self._memory.isdisjoint((envelope.src, envelope.dst)):
-            return 0
-        return -self._slot(envelope).one
+        return -self._slot(envelope).one if self._is_access(envelope) else 0
 
     def put(self, world: int, sent: Iterable[Envelope]) -> int:
-        return world | self._all(sent)
+        return self.after(world, self.compile(Move((), 0, tuple(sent))))
 
     def compile(self, move: Move) -> Any:
-        return move.delta, self._all(move.sent)
+        """Return the number to add to a world, and the bits to set in it."""
+        messages = 0
+        for envelope in move.sent:
+            one = self._slot(envelope).one
+            messages |= 0 if self._is_access(envelope) else one
+        return move.delta + self._sum(filter(self._is_access, move.sent)), messages
 
     def after(self, world: int, step: Any) -> int:
         result: int = world + step[0] | step[1]
@@ -235,11 +246,8 @@ class MonotonicBag(PackedBag):
                         new.append(after)
         return count
 
-    def _all(self, sent: Iterable[Envelope]) -> int:
-        total = 0
-        for envelope in sent:
-            total |= self._slot(envelope).one
-        return total
+    def _counter_width(self, envelope: Envelope) -> int:
+        return self._width if self._is_access(envelope) else 1
 
 
 class Once(MonotonicBag):
