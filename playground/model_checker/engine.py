@@ -48,7 +48,7 @@ def run(
     start = narrowed(start, properties)
     validate_bounds(start, faults, bounds, copies)
     behaviour = Behaviour(start)
-    pairs = any(p.kind == "between" for p in properties)
+    pairs = tuple(p for p in properties if p.kind == "between")
     # An overflow restarts the search, and spare bits cost little.
     widths = Widths().wider("body").wider("ghost")
     clock = time.monotonic()

@@ -11,11 +11,13 @@ from playground.protocol import (
     Map,
     Message,
     Model,
+    Output,
     Pid,
     Property,
     Role,
     Timer,
     layers,
+    outputs,
     stable,
     upon,
 )
@@ -165,3 +167,39 @@ def test_equal_memory_accesses_each_take_effect_once_on_duplicating_links(timing
         return search(start, [p], copies=True).violation is not None
 
     assert reaches(accesses) and not reaches(accesses + 1)
+
+
+class Opener(Whole):
+    opened: bool = stable(False)
+
+    @upon(Order)
+    def order(self, src: Pid) -> None:
+        self.request("parts", 1, Open(1))
+        self.opened = True
+
+
+def test_a_crash_after_the_last_effect_loses_a_layer_that_the_step_created() -> None:
+    start = begin([Client("client", "p"), Opener("p", Part("p"))])
+    lost = never(lambda system: any(p.opened and not p.parts for p in system.all(Opener)))
+    assert search(start, [lost], Faults(crashes=1)).violation
+
+
+class Served(Output):
+    pass
+
+
+class Waiter(Role):
+    @upon(Order)
+    def serve(self, src: Pid) -> None:
+        self.output(Served())
+
+
+def test_a_step_property_sees_a_fact_and_a_crash_in_one_step() -> None:
+    served = outputs(Served)
+
+    def is_up_after_serving(before, after):
+        return after.seen(served) == before.seen(served) or bool(after.up(Waiter))
+
+    start = begin([Client("client", "p"), Waiter("p")], observed=[served])
+    p = Property("up", "between", is_up_after_serving, sees=(served,))
+    assert search(start, [p], Faults(crashes=1)).violation

@@ -6,6 +6,7 @@ Any such state could be the one that violates a property.  The reference runs us
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 import pytest
@@ -108,23 +109,26 @@ def test_a_complete_search_misses_no_state_that_the_core_reaches(seeds):
     assert len(complete) > 0.7 * len(seeds)
 
 
-def sparse(system):
-    """Reads the layers only in some states, and never the observations."""
+def sparse(system, sees):
+    """Reads the layers only in some states."""
     first, *rest = system.all(Actor)
-    return repr((first.value, first.disk and cells(system, ()), [n.disk for n in rest]))
+    nodes = first.value, first.disk and cells(system, ()), [n.disk for n in rest]
+    return repr((nodes, [observe(system, o) for o in sees], sees and len(system.up(Actor))))
 
 
 def missed_steps(seed):
     """Return the runs whose last step the search never checked; None if it is not complete."""
     start, faults, copies = generate(seed)
     shown, random, runs = set(), Random(seed), []
-    steps = Property("steps", "between", lambda a, b: not shown.add((sparse(a), sparse(b))))
+    sets = tuple(o for o in start.rules.observed if not isinstance(o, Trace | InFlight))
+    view = partial(sparse, sees=sets)
+    steps = Property("steps", "between", lambda a, b: not shown.add((view(a), view(b))), sees=sets)
     if not search(start, [steps], faults, Bounds(states=3_000), copies=copies).complete:
         return None
     for _ in range(40):
-        before = sparse(start)
+        before = view(start)
         for world, trace in reference_run(start, faults, copies, random):
-            after = sparse(world)
+            after = view(world)
             if before != after and (before, after) not in shown:
                 runs.append(trace)
             before = after

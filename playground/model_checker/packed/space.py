@@ -33,7 +33,7 @@ from playground.model_checker.packed.layout import Layout
 from playground.model_checker.packed.networks import Move, StepCache, Steps, Table, Widths
 from playground.model_checker.packed.rounds import round_moves
 from playground.model_checker.packed.time_steps import TimeSteps
-from playground.protocol import Pid, Signed, Timer
+from playground.protocol import Pid, Property, Signed, Timer
 from playground.values import replace
 
 TOGETHER = 50_000
@@ -59,7 +59,7 @@ class Space(Layout):
              omitted: deliveries without effect, and losses (a lost message is just never delivered)
     patient  deliveries without effect and losses are kept, because a FIFO link, the end of a round
              or a goal waits for them
-    pairs    a property compares the states before and after each step
+    pairs    the properties that compare the states before and after each step
     """
 
     def __init__(
@@ -70,7 +70,7 @@ class Space(Layout):
         copies: bool = False,
         widths: Widths = Widths(),
         goal: bool = False,
-        pairs: bool = False,
+        pairs: tuple[Property, ...] = (),
     ) -> None:
         super().__init__(behaviour, faults, copies, widths, goal)
         self.exact = exact
