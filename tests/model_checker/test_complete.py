@@ -16,6 +16,7 @@ from playground.protocol import (
     Property,
     Role,
     Timer,
+    in_flight,
     layers,
     outputs,
     stable,
@@ -203,3 +204,20 @@ def test_a_step_property_sees_a_fact_and_a_crash_in_one_step() -> None:
     start = begin([Client("client", "p"), Waiter("p")], observed=[served])
     p = Property("up", "between", is_up_after_serving, sees=(served,))
     assert search(start, [p], Faults(crashes=1)).violation
+
+
+class Sender(Role):
+    def start(self) -> None:
+        self.send(Order(), to="p")
+        self.send(Done(), to="p")
+
+
+def test_a_crash_in_a_round_may_lose_a_message_from_the_middle_of_a_fifo_link() -> None:
+    sees = in_flight(Order), in_flight(Done)
+
+    def keeps_order(system):
+        return bool(system.in_flight(sees[1])) or not system.in_flight(sees[0])
+
+    start = begin([Sender("s"), Waiter("p")], Model("rounds", links=("fifo",)), sees)
+    p = Property("order", "always", keeps_order, sees=sees)
+    assert search(start, [p]).complete and search(start, [p], Faults(crashes=1)).violation

@@ -17,7 +17,8 @@ def round_moves(space: Space, world: int) -> Iterator[Move]:
     network = space.network
     down = {pid for i, pid in enumerate(space.pids) if space.body(i, world).down}
     heads = [e for i in range(len(space.pids)) for e in network.heads(i, world)]
-    for e in heads:
+    # Such a loss cannot wait for the head of a FIFO link: by then the sender may have recovered.
+    for e in dict.fromkeys(network.contents(world)) if space.fifo else heads:
         if e.src in down:
             yield Move((Drop(e),), network.take(e, world))
     arriving = any(e.dst not in down and (e.src, e.dst) not in space.start.cuts for e in heads)
