@@ -1,7 +1,51 @@
 """The live schedule: run a protocol the way a cluster on a fast network would.
 
-Messages arrive oldest first.  When none can, the oracles report what has changed, and then the
-timer with the earliest nominal deadline fires.  Models with rounds or clocks keep their own time.
+Rules
+-----
+
+The next action is the first of these that exists:
+
+1. a pending choice, or the next input of a client program;
+2. the delivery of the oldest message that can arrive;
+3. an oracle report that differs from the last one its node received: leaders first, then
+   suspicions, then views;
+4. the timer with the earliest nominal deadline (`playground.session.nominal`). Models with rounds
+   or clocks keep their own time: a due timer fires, or else the round ends or time passes.
+
+Three exceptions keep one kind of action from shutting out the others:
+
+- *Backlog.* If the oldest message was already old when the last timer fired, then newer messages
+  and reports go first, and a timer fires after every BACKLOG old messages per node. This applies
+  only to asynchronous models without FIFO links, and only while a timer is set.
+- *Endless traffic.* Whenever the causal depth of the next message is a multiple of BUSY times the
+  number of nodes, reports go first, and so do timers that were started that many delays earlier.
+- *Stopped time.* With clocks, a timer that is due again and again at one instant gives way to the
+  next deadline.
+
+Theory of operation
+-------------------
+
+Protocols promise progress under partial synchrony: eventually messages are faster than timeouts,
+and failure detectors tell the truth. The rules produce such a run. Messages take no nominal time,
+so the heartbeat of a healthy leader arrives, and restarts an election timer, before that timer is
+the earliest. If the leader is down or cut off, nothing restarts the timer, and it fires. Oracles
+report from the world's actual crashes and partitions. A running node is suspected only if it is cut
+off, the suspicion can be revoked, and neither the model nor a safety property assumes synchrony.
+
+The schedule only proposes actions that a user could take. The session performs and checks them as
+any others, so a wrong choice here can cost progress, but cannot produce a run that the core would
+refuse. The choice depends on the state and the seed alone, since deadlines and past reports are
+part of the state. The fields of `LiveSchedule` only cache what earlier calls found; they assume
+that the calls follow one run, in which no held message is released.
+
+Limits
+------
+
+This is one friendly run. That it reaches a goal says nothing about other schedules, and that it
+misses one does not prove a dead end. It injects no faults and repairs none: it neither heals
+partitions nor recovers nodes, and it repeats no lost request. In a model with rounds or a delay
+bound, time passes even if a message is stuck behind a partition, which takes the run outside the
+model. `Steady` is a heuristic, and never holds in a model with clocks.
 """
 
 from __future__ import annotations

@@ -101,9 +101,11 @@ begun = never(lambda system: any(shop.begun for shop in system.all(Shop)))
 nothing = never(lambda system: False)
 
 
-@pytest.fixture(params=[0, breadth_first.MANY], ids=["with a proof", "without one"], autouse=True)
+@pytest.fixture(
+    params=[0, breadth_first.PROOF_THRESHOLD], ids=["with a proof", "without one"], autouse=True
+)
 def many(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(breadth_first, "MANY", request.param)
+    monkeypatch.setattr(breadth_first, "PROOF_THRESHOLD", request.param)
 
 
 def shop(kind: type[Shop] = Shop) -> World:

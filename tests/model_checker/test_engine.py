@@ -380,7 +380,7 @@ def test_signatures_decide_what_may_be_forged() -> None:
 def test_a_search_without_caching_gives_the_same_result(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(behaviour, "FRUITLESS", 50)
+    monkeypatch.setattr(behaviour, "CACHE_TRIAL_CALLS", 50)
 
     @always()
     def unsorted(system: System) -> bool:

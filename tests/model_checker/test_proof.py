@@ -31,7 +31,7 @@ CRASH = Faults(crashes=1, recoveries=1, timers=1, crash_points=99)
 @pytest.fixture
 def at_once(monkeypatch):
     """Start the prover immediately."""
-    monkeypatch.setattr(breadth_first, "MANY", 0)
+    monkeypatch.setattr(breadth_first, "PROOF_THRESHOLD", 0)
 
 
 def space_of(monkeypatch, name, setup, options):

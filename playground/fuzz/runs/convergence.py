@@ -1,7 +1,43 @@
 """Continues a run without faults, to see whether it still reaches its goals.
 
-This is a fast filter that fires timers in random order. A missed goal is reported only if the live
-schedule misses it as well.
+Rules
+-----
+
+`stall` takes a run through these phases:
+
+1. The faults stop. Pending choices are made, crashed nodes recover unless the model tolerates their
+   absence or forbids recovery, and what is left of the workload is submitted.
+2. The goals that the protocol still owes are selected. None is owed if more nodes have failed than
+   the model allows at once, or if all clients are down. A goal is not owed after a fault that it
+   names as an excuse, and a workload goal is not owed after inputs beyond the workload.
+3. The oracles report the truth, and the run settles: messages are delivered, and a random timer
+   fires whenever they have drained or have used up their share of the steps.
+4. The clients make new requests, and the run settles again. If a goal is missed then, there are up
+   to RETRIES more rounds of requests.
+
+A goal is reported if it is missed in the first round of requests and in every later one. If no
+request is possible, the result of phase 3 stands.
+
+Theory of operation
+-------------------
+
+A protocol promises progress only once failures stop and failure detectors are accurate, so phases
+1 to 3 set up those conditions. Phase 4 guards against two mistakes. A goal such as "all requests
+are answered" may hold in a system that can serve no further request, so even a run that reached its
+goals gets one. And a request may be lost by design, so a stuck run gets several. A workload goal
+that phase 3 reached is left out of phase 4, because any further request would undo it.
+
+The random numbers have a fixed seed, and all limits count steps. So the result depends on the run
+alone, and the shrinker can repeat it.
+
+Limits
+------
+
+This is a fast filter, not a proof in either direction. It tries one finite schedule, and timers in
+random order can starve a correct protocol. So the fuzzer reports a stall only if the live schedule
+misses the goal as well, and calls it a dead end only if an exhaustive search agrees
+(`playground.fuzz.liveness`). A goal counts as reached once it holds at any pause in the deliveries.
+A run with a pending crash point is not judged, since its faults have not stopped.
 """
 
 from __future__ import annotations
@@ -26,7 +62,7 @@ from playground.protocol.replies import is_one_at_a_time
 STEPS = 600
 """The number of steps that a run gets to reach its goals after each round of requests."""
 
-QUIET = 30
+IDLE_TIMEOUTS = 30
 """The number of consecutive timeouts without effect after which a run is considered stuck."""
 
 RETRIES = 2
@@ -34,7 +70,7 @@ RETRIES = 2
 is forwarded to a former leader.
 """
 
-SERIAL = 20
+FIRST_SERIAL = 20
 """The first serial number of new requests, above those used while there were faults."""
 
 
@@ -51,43 +87,73 @@ class Stall(NamedTuple):
 
 
 def stall(run: Run, limits: Limits) -> Stall | None:
-    """Stop the faults and return a goal that stays unreached.  The result depends on the run alone,
-    so the shrinker can repeat it."""
+    """Stop the faults, continue `run` in place, and return a goal that stays unreached."""
     if any(run.body(pid).crash_point is not None for pid in run.pids):
         return None
     adversary = Adversary(run, limits, Random(0))
+    _stop_faults(adversary)
+    owed = _owed_goals(run, limits)
+    if not (owed and _expects_progress(adversary)):
+        return None
+    faulty = tuple(run.log)
+    for report in _reports(run, limits):
+        adversary.event(report)
+    missed = settle(adversary, owed)
+    of_workload = limits.plan.workload_goals
+    retested = [g for g in owed if g.property.name not in of_workload or g.property in missed]
+    missed, requests = _retry(adversary, retested, missed)
+    if not missed:
+        return None
+    return Stall(missed[0], faulty, () if missed[0].name in of_workload else requests)
+
+
+def _stop_faults(adversary: Adversary) -> None:
+    """Make the pending choices, recover the nodes that are needed, and finish the workload."""
+    run = adversary.run
     for pid in run.pids:
         adversary.choose(pid)
-    for pid in sorted(run.down - _tolerated(limits)):
+    for pid in sorted(run.down - _tolerated(adversary.limits)):
         adversary.recover(pid)
     asked = Counter(action for action in run.log if isinstance(action, Ask))
     adversary.unasked = list((Counter(adversary.unasked) - asked).elements())
     adversary.ask_workload()
-    excuses = _excuses(run)
+
+
+def _owed_goals(run: Run, limits: Limits) -> list[Check]:
+    """Return the goals that neither the run's faults nor its inputs excuse."""
+    excuses, plan = _excuses(run), limits.plan
     goals = [goal for goal in run.checker.goals if not goal.property.excuses & excuses]
-    general = [goal for goal in goals if goal.property.name not in limits.plan.workload_goals]
-    if limits.plan.inputs.exceeded_by(run.log):
-        goals = general
-    if not (goals and _expects_progress(adversary)):
-        return None
-    faulty, rounds = tuple(run.log), []
-    for report in _reports(run, limits):
-        adversary.event(report)
-    missed = settle(adversary, goals)
-    goals = [goal for goal in goals if goal in general or goal.property in missed]
-    adversary.serial = SERIAL
+    if plan.inputs.exceeded_by(run.log):
+        return [goal for goal in goals if goal.property.name not in plan.workload_goals]
+    return goals
+
+
+def _retry(
+    adversary: Adversary, goals: list[Check], missed: list[Property]
+) -> tuple[list[Property], tuple[tuple[Ask, ...], ...]]:
+    """Submit rounds of new requests. Return the goals that stay missed, and the rounds.
+
+    `missed` holds the goals that were missed before. The first round may add to them.
+    """
+    adversary.serial = FIRST_SERIAL
+    rounds = []
     for attempt in range(1 + RETRIES):
-        mark = len(run.log)
-        for request in _new_requests(adversary, bool(missed), last=attempt == RETRIES):
-            if run.body(request.pid).program is None:
-                adversary.request(request)
-        if new := tuple(action for action in run.log[mark:] if isinstance(action, Ask)):
-            rounds.append(new)
+        if asks := _submit_requests(adversary, stuck=bool(missed), last=attempt == RETRIES):
+            rounds.append(asks)
             missed = [goal for goal in settle(adversary, goals) if not attempt or goal in missed]
         if not missed:
-            return None
-    retries = () if missed[0].name in limits.plan.workload_goals else tuple(rounds)
-    return Stall(missed[0], faulty, retries)
+            break
+    return missed, tuple(rounds)
+
+
+def _submit_requests(adversary: Adversary, stuck: bool, last: bool) -> tuple[Ask, ...]:
+    """Give new requests to the nodes that run no client program, and return those taken."""
+    run = adversary.run
+    mark = len(run.log)
+    for request in _new_requests(adversary, stuck, last):
+        if run.body(request.pid).program is None:
+            adversary.request(request)
+    return tuple(action for action in run.log[mark:] if isinstance(action, Ask))
 
 
 def _excuses(run: Run) -> set[Excuse]:
@@ -162,7 +228,7 @@ def settle(adversary: Adversary, goals: list[Check]) -> list[Property]:
     """Run with messages faster than timers, and return the goals that never held."""
     run = adversary.run
     missed, end, quiet = goals, len(run.log) + STEPS + len(run.network), 0
-    while missed and len(run.log) < end and quiet < QUIET:
+    while missed and len(run.log) < end and quiet < IDLE_TIMEOUTS:
         before = run.bodies[:]
         _drain(adversary, min(end, len(run.log) + STEPS // 4))
         state = run.snapshot()

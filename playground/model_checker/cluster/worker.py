@@ -13,7 +13,7 @@ from playground.core import Action
 from playground.model_checker.cluster.job import Job, opened
 from playground.model_checker.engine import run
 from playground.model_checker.errors import Raised, SearchError, Stopped
-from playground.model_checker.exhaustive.coverage import MANY
+from playground.model_checker.exhaustive.coverage import MAX_RERUNS
 from playground.model_checker.packed.behaviour import Behaviour, Body
 from playground.model_checker.result import Bounds, Minimal, Progress, Result
 from playground.model_checker.walks.walk import walk
@@ -126,7 +126,7 @@ def _found(job: Job, result: Result) -> Findings:
     return Findings(
         replace(result, start=job.start, violation=None, behaviour=None),
         broken,
-        list(islice(behaviour.asked(), MANY + 1)),
+        list(islice(behaviour.asked(), MAX_RERUNS + 1)),
         behaviour.effective,
         behaviour.forged,
     )

@@ -27,10 +27,10 @@ CHUNK = 2_048
 checking a world may take time quadratic in the number of nodes.
 """
 
-FEW = 16
+LARGE_CLUSTER = 16
 """The number of nodes above which chunks shrink."""
 
-MANY = 20_000
+PROOF_THRESHOLD = 20_000
 """The number of visited states at which the search starts to share its time with the prover."""
 
 MAX_CACHED = 400_000
@@ -118,7 +118,7 @@ class Search:
     def _expand(self, level: list[int]) -> int:
         """Expand one level, and return the number of new worlds."""
         space, seen = self.space, self.seen
-        chunk = min(CHUNK, max(1, CHUNK * FEW**2 // len(space.behaviour.pids) ** 2))
+        chunk = min(CHUNK, max(1, CHUNK * LARGE_CLUSTER**2 // len(space.behaviour.pids) ** 2))
         new: list[int] = []
         checked = 0
         for at in range(0, len(level), chunk):
@@ -168,7 +168,7 @@ class Search:
             self._check_bounds()
             if self.stopped:
                 return
-        if self.prover and self.states >= MANY and self.frontier and not self.stopped:
+        if self.prover and self.states >= PROOF_THRESHOLD and self.frontier and not self.stopped:
             self._try_proof(self.prover)
         if self.space.remembered > MAX_CACHED:
             self.space.forget()

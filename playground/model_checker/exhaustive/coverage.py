@@ -14,10 +14,10 @@ from playground.model_checker.packed.behaviour import Behaviour
 from playground.protocol import Message, Role
 from playground.protocol.roles import kinds
 
-MANY = 20_000
+MAX_RERUNS = 20_000
 """The maximum number of handler calls that are rerun to measure line coverage."""
 
-FEW = 2_000
+MAX_HURRIED_RERUNS = 2_000
 """The maximum number of handler calls that are rerun once the search's time limit has passed."""
 
 
@@ -54,7 +54,7 @@ def never_forged(behaviour: Behaviour) -> tuple[str, ...]:
 def never_run(behaviour: Behaviour, hurried: bool = False) -> tuple[Line, ...]:
     """Return the lines of the roles that no handler call ran; () if there are too many calls."""
     searches = (*behaviour.earlier, behaviour)
-    if sum(each.calls for each in searches) > (FEW if hurried else MANY):
+    if sum(each.calls for each in searches) > (MAX_HURRIED_RERUNS if hurried else MAX_RERUNS):
         return ()
     codes = {code: role for role in _roles(behaviour) for code in _codes(role)}
     ran: dict[CodeType, set[int]] = {code: set() for code in codes}

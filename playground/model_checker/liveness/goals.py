@@ -13,7 +13,7 @@ from playground.model_checker.exhaustive.breadth_first import Search
 from playground.model_checker.faults import Faults
 from playground.model_checker.liveness.goal_space import GoalSpace
 from playground.model_checker.liveness.initial_states import InitialState, begun
-from playground.model_checker.liveness.livelock import LONG, livelock
+from playground.model_checker.liveness.livelock import TIME_EXTENSION, livelock
 from playground.model_checker.liveness.rank_shifts import Shifts
 from playground.model_checker.packed.behaviour import Behaviour
 from playground.model_checker.packed.networks import Move, Overflow, Widths
@@ -26,7 +26,7 @@ from playground.protocol import Clash, Property
 LIVELOCK_SHARE = 5.0
 """The livelock search gets the time limit divided by this number."""
 
-FEW = 2_000
+SHALLOW_STATES = 2_000
 """The number of states in the first, shallow search for a dead end."""
 
 BLOCKED = Clash("blocked: it is unreachable from here")
@@ -44,14 +44,18 @@ def liveness_violation(
     """Search for a nearby dead end, then for a fault-free livelock, then for any dead end. Raises
     the same errors as `run`, and HandlerFailed.
     """
-    few = FEW if bounds.states is None else min(FEW, bounds.states)
+    few = SHALLOW_STATES if bounds.states is None else min(SHALLOW_STATES, bounds.states)
     began = time.monotonic()
     result = dead_end(
         start, goal, faults, replace(bounds, states=few), copies=copies, progress=progress
     )
     if result.violation is not None or result.stopped == "interrupt":
         return result
-    seconds = 1.0 if bounds.seconds is None else min(1.0, bounds.seconds / LIVELOCK_SHARE / LONG)
+    seconds = (
+        1.0
+        if bounds.seconds is None
+        else min(1.0, bounds.seconds / LIVELOCK_SHARE / TIME_EXTENSION)
+    )
     asked = next(begun(start, faults))
     try:
         cycle = livelock(asked.world, goal, Bounds(seconds=seconds))
@@ -113,7 +117,7 @@ def _searched(
             if not (result.complete and result.shifted):
                 return result
             # Merging shifted worlds is wrong if a round is compared with a limit, so look for one.
-            further = replace(bounds, states=2 * result.states + FEW)
+            further = replace(bounds, states=2 * result.states + SHALLOW_STATES)
             plain = _Search(space, goal, initial, further, progress, clock)
             plain.merges = False
             again = plain.run()

@@ -26,7 +26,7 @@ CHOICES = 3
 that contains such a choice does not count as a livelock.
 """
 
-LONG = 5
+TIME_EXTENSION = 5
 """The factor by which the time limit is extended until a first cycle is found."""
 
 
@@ -57,7 +57,9 @@ def livelock(
         steps = len(best.trace) - 1 if best else bounds.depth or STEPS
         best = _walk(start, goal, random, steps) or best
         spent = time.monotonic() - began
-        if bounds.seconds is not None and spent > bounds.seconds * (LONG if best is None else 1):
+        if bounds.seconds is not None and spent > bounds.seconds * (
+            TIME_EXTENSION if best is None else 1
+        ):
             break
     if best is None:
         return None

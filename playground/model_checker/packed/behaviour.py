@@ -52,7 +52,7 @@ CALLS = Deliver | Fire | Ask | Recover | Tick
 SAMPLE = 16
 """The sampling interval of the determinism check, when not every transition is checked."""
 
-FRUITLESS = 20_000
+CACHE_TRIAL_CALLS = 20_000
 """The number of handler calls after which a node's cache is dropped if it rarely hits, that is, if
 the search has found fewer than two worlds per call.
 """
@@ -164,7 +164,11 @@ class Behaviour:
         """Return the nodes that are no longer worth caching, because they have had nearly as many
         distinct handler calls as the search has visited `states`.
         """
-        new = {i for i, calls in enumerate(self._calls) if calls > FRUITLESS and 2 * calls > states}
+        new = {
+            i
+            for i, calls in enumerate(self._calls)
+            if calls > CACHE_TRIAL_CALLS and 2 * calls > states
+        }
         return frozenset(new - self._uncached)
 
     @property

@@ -1,15 +1,13 @@
 """Networks packed into the bits of a world, and the inner loops of the search.
 
-A world is one integer. A node's next steps depend on only a few of its bits: the node's state and
-its inbox. The steps for each value of those bits are computed once, as deltas, so taking a step is
-one addition.
+The ways to store the messages in flight:
 
-    bag    a counter per distinct message; delivery decrements it
-    grown  one bit per message, which stays set: the message can arrive any number of times
-    once   one bit per message, which delivery clears: further copies in flight are not counted
-    fifo   a field per link, which holds the index of its queue
+    PackedBag     a counter per distinct message; delivery decrements it
+    MonotonicBag  one bit per message, which stays set: the message can arrive any number of times
+    Once          one bit per message, which delivery clears: further copies are not counted
+    PackedFifo    a field per link, which holds the index of its queue
 
-New messages take the next free bits, so worlds packed earlier stay valid.
+Each compiles a `Move` to the form that its own inner loop, `advance`, applies fastest.
 """
 
 from __future__ import annotations

@@ -36,7 +36,7 @@ from playground.model_checker.packed.time_steps import TimeSteps
 from playground.protocol import Pid, Property, Signed, Timer
 from playground.values import replace
 
-TOGETHER = 50_000
+MAX_MERGED_CACHE = 50_000
 """The maximum product of two caches' sizes for which they are merged into one."""
 
 
@@ -131,7 +131,7 @@ class Space(Layout):
             return
         (a, few), (b, more), *rest = sorted(cached, key=lambda group: len(group[1]))
         rest += [group for group in self._groups if group not in cached]
-        if len(few) * len(more) <= min(states // 8, TOGETHER):
+        if len(few) * len(more) <= min(states // 8, MAX_MERGED_CACHE):
             members = tuple(sorted((*a, *b)))
             together = StepCache(self._together(members))
             self._groups = sorted([*rest, (members, together)], key=lambda group: group[0])
