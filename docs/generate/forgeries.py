@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Collection
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -222,7 +223,7 @@ def liar(file: ProtocolFile, stranger: Found) -> Pid:
 
 def lesson(protocol: str, broken: str) -> str:
     """Find a scenario in which an external attacker violates a property, preferably this one."""
-    told = {name: s for name, s in LESSONS.items() if s.protocol == protocol}
+    told = {name: s for name, s in lessons().items() if s.protocol == protocol}
     found = {name: lost for name, s in told.items() if (lost := lost_to_strangers(s))}
     best = [name for name, lost in found.items() if broken in lost]
     return next(iter([*best, *found]), "")
@@ -238,7 +239,9 @@ def lost_to_strangers(script: Scenario) -> set[str]:
     return {name for each in expected for name, said in each.items() if said == "violated"}
 
 
-LESSONS = {path.stem: load_scenario(path).scenario for path in scenarios.files().values()}
+@cache
+def lessons() -> dict[str, Scenario]:
+    return {path.stem: load_scenario(path).scenario for path in scenarios.files().values()}
 
 
 def page(renewed: Collection[str] = ()) -> str:

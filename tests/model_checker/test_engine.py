@@ -101,19 +101,19 @@ INSTANCES = {
     "synod, crash": Instance(
         "consensus/synod_ofcons", (A,), Faults(crash_points=3, crashes=1, recoveries=1), {"n": 2}
     ),
-    "2pc, loss and copies": Instance(
+    "two_phase_commit, loss and copies": Instance(
         "commit/two_phase_commit",
         (C,),
         Faults(timers=0, drops=1, duplicates=1),
         {"participants": 2},
     ),
-    "2pc, crash": Instance(
+    "two_phase_commit, crash": Instance(
         "commit/two_phase_commit",
         (C,),
         Faults(timers=0, crash_points=3, extra=(Ask("p2", Refuse()),), crashes=1, recoveries=1),
         {"participants": 2},
     ),
-    "2pc, forgery": Instance(
+    "two_phase_commit, forgery": Instance(
         "commit/two_phase_commit",
         (C,),
         Faults(timers=0, forgeries=1, forgeable=FORGERIES),
@@ -131,10 +131,10 @@ INSTANCES = {
         Faults(crashes=1),
         {"f": 1, "bug": "round_short"},
     ),
-    "generals, a loss": Instance(
+    "om, a loss": Instance(
         "synchronous/om", (Ask("c", Command("ATTACK")),), Faults(drops=1), {"n": 3}
     ),
-    "a lease": Instance(
+    "lease_service": Instance(
         "leases/lease_service",
         (),
         Faults(
@@ -143,13 +143,13 @@ INSTANCES = {
         ),
         {"term": 4, "retry": 8},
     ),
-    "a lease, a crash": Instance(
+    "lease_service, a crash": Instance(
         "leases/lease_service",
         (Ask("h1", Acquire()),),
         Faults(crashes=1, recoveries=1, until=Instant(10)),
         {"holders": 1, "retry": 6},
     ),
-    "a lease, drifting clocks": Instance(
+    "lease_service, drifting clocks": Instance(
         "leases/lease_service",
         (Ask("h1", Acquire()),),
         Faults(drifts=1, until=Instant(6), grain=Instant(3)),
@@ -171,20 +171,6 @@ def both(instance: Instance, **options: Any) -> tuple[Report, Result]:
     return plain, run(start, properties, instance.faults, **options)
 
 
-@each_instance
-@pytest.mark.sampled
-def test_state_counts_match_the_reference_search(instance: Instance) -> None:
-    plain, result = both(instance, exact=True)
-    if plain.violation is None:
-        assert plain.complete and result.complete
-        assert (result.states, result.transitions) == (plain.worlds, plain.transitions)
-        goals = {p.name for p in instance.file.properties if p.kind == "eventually"}
-        assert goals - set(result.never_reached) == plain.reached
-    else:
-        assert result.violation is not None
-        assert len(result.violation.trace) == len(plain.violation.trace)
-
-
 PINNED = {
     # States and steps of the exact search, and states of the reduced one.
     "paxos": (56, 86, 55),
@@ -195,19 +181,28 @@ PINNED = {
     "paxos, colocated": (33, 49, 29),
     "synod": (27, 45, 18),
     "synod, crash": (192, 313, 78),
-    "2pc, loss and copies": (279, 700, 97),
-    "2pc, crash": (1937, 4904, 1055),
+    "two_phase_commit, loss and copies": (279, 700, 97),
+    "two_phase_commit, crash": (1937, 4904, 1055),
     "flooding, crash": (648, 2215, 648),
 }
 
 
-@pytest.mark.parametrize("name", PINNED)
-def test_included_protocols_have_the_pinned_state_counts(name: str) -> None:
+@pytest.mark.parametrize("name", INSTANCES)
+def test_the_exact_search_matches_the_reference_and_the_reductions_hide_nothing(name: str) -> None:
     instance = INSTANCES[name]
-    arguments = instance.start(), instance.file.properties, instance.faults
-    exact, fewer = run(*arguments, exact=True), run(*arguments)
-    assert exact.complete and fewer.complete
-    assert (exact.states, exact.transitions, fewer.states) == PINNED[name]
+    plain, exact = both(instance, exact=True)
+    fewer = run(instance.start(), instance.file.properties, instance.faults)
+    if name in PINNED:
+        assert exact.complete and (exact.states, exact.transitions, fewer.states) == PINNED[name]
+    if plain.violation is None:
+        assert plain.complete and exact.complete and fewer.complete
+        assert (exact.states, exact.transitions) == (plain.worlds, plain.transitions)
+        assert fewer.states <= plain.worlds
+        goals = {p.name for p in instance.file.properties if p.kind == "eventually"}
+        assert goals - set(exact.never_reached) == plain.reached
+    else:
+        assert exact.violation is not None and fewer.violation is not None
+        assert len(exact.violation.trace) == len(plain.violation.trace)
 
 
 @pytest.mark.slow
@@ -220,18 +215,12 @@ def test_two_leaders_and_three_acceptors_have_977689_states() -> None:
     assert result.complete and result.states == 977_689
 
 
-@each_instance
-@pytest.mark.sampled
-def test_the_reductions_hide_no_violation(instance: Instance) -> None:
-    plain, result = both(instance)
-    assert (result.violation is None) == (plain.violation is None)
-    assert result.violation is not None or result.states <= plain.worlds
-
-
 @pytest.mark.parametrize("told", [trace, traces])
 @each_instance
 @pytest.mark.sampled
-def test_a_trace_is_part_of_a_world(instance: Instance, told: Callable[..., Trace[Event]]) -> None:
+def test_worlds_with_histories_match_the_reference_search(
+    instance: Instance, told: Callable[..., Trace[Event]]
+) -> None:
     history = told(Input, Output)
 
     @always(sees=[history])
@@ -361,7 +350,7 @@ def test_for_every_protocol_each_packed_step_matches_the_core(
 
 
 def test_a_search_is_deterministic() -> None:
-    instance = INSTANCES["2pc, crash"]
+    instance = INSTANCES["paxos, crashes"]
     results = [run(instance.start(), instance.file.properties, instance.faults) for _ in range(2)]
     assert results[0].states == results[1].states
     assert results[0].transitions == results[1].transitions
@@ -369,7 +358,7 @@ def test_a_search_is_deterministic() -> None:
 
 def test_signatures_decide_what_may_be_forged() -> None:
     """A forgery is tried only where the adversary can make it."""
-    instance = INSTANCES["2pc, forgery"]
+    instance = INSTANCES["two_phase_commit, forgery"]
     nodes = instance.file.setup(instance.setup)
     model: Model = replace(instance.file.model(nodes), auth="mac")
     start = asked(begin(nodes, model), instance.asks)

@@ -21,8 +21,6 @@ from playground.session.session import Session
 from tests.helpers import played, session
 from tests.model_checker.models import Proposer, paxos
 
-QUICK = Bounds(seconds=3)
-
 
 @eventually()
 def success(system: System) -> Verdict:
@@ -55,11 +53,9 @@ def test_two_phase_commit_does_not_block_with_a_recovery() -> None:
 
 
 def test_of_several_goals_none_is_forgotten() -> None:
-    """The first goal's statistics and incompleteness are kept, and it does not use up the time of
-    the next.
-    """
+    """The statistics and the incompleteness of each goal's search are kept."""
     alone = session("consensus/paxos", {"proposers": 1, "acceptors": 1})
-    asked, brief = asks(alone), Bounds(states=12, seconds=3)
+    asked, brief = asks(alone), Bounds(states=12)
     each = [
         find_violation(alone, SearchOptions(properties=goals, asks=asked, bounds=brief)).result
         for goals in (["chosen"], ["decided"], ["chosen", "decided"])
@@ -122,7 +118,7 @@ def test_two_leaders_starve_each_other_for_ever() -> None:
         "ask p2 Propose value=B",
         setup={"acceptors": 1},
     )
-    found = livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=30))
+    found = livelock(duel.world, duel.protocol.property("chosen"), Bounds(seconds=1))
     assert found is not None and found.minimal == "circle"
     length = int(found.why().split("last ")[1].split()[0])
     begins = walked(duel.world, found.trace[:-length])
@@ -143,7 +139,7 @@ def test_a_session_that_replays_the_cycle_reports_a_livelock() -> None:
 def test_a_single_leader_has_no_livelock() -> None:
     alone = played("consensus/paxos", "ask p1 Propose value=A", setup={"proposers": 1})
     chosen = alone.protocol.property("chosen")
-    assert livelock(alone.world, chosen, Bounds(seconds=0.2), walks=20) is None
+    assert livelock(alone.world, chosen, Bounds(), walks=10) is None
 
 
 def test_two_proposals_are_bivalent_until_a_majority_has_accepted() -> None:
@@ -207,7 +203,7 @@ def test_an_unreachable_goal_has_no_path() -> None:
 def test_paxos_never_comes_to_a_dead_end_while_a_majority_can_work(goal: str) -> None:
     start = session("consensus/paxos", {"proposers": 1, "acceptors": 2})
     found = find_violation(
-        start, SearchOptions(properties=[goal], asks=asks(start), bounds=Bounds(3_000, seconds=0.5))
+        start, SearchOptions(properties=[goal], asks=asks(start), bounds=Bounds(states=3_000))
     )
     assert found.result.violation is None
 
@@ -236,7 +232,7 @@ def test_messages_lost_in_a_crash_can_make_a_goal_unreachable() -> None:
 def test_a_failure_detector_is_eventually_accurate_in_a_goal_search() -> None:
     """With Omega, a proposer learns the leader without any input from the workload."""
     start = session("consensus/omega_consensus", {"n": 2})
-    quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=QUICK)
+    quarry = SearchOptions(properties=["decided"], asks=asks(start), bounds=Bounds(states=3_000))
     assert find_violation(start, quarry).result.violation is None
 
 

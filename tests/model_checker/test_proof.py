@@ -23,7 +23,8 @@ from playground.search.options import SearchOptions
 from protocols.consensus import paxos
 from tests.helpers import session
 from tests.model_checker.models import log
-from tests.search.test_bugs import QUICK
+from tests.model_checker.sweeps import is_core, slow_unless
+from tests.search.test_bugs import ROWS, SMALLEST, name_of
 
 CRASH = Faults(crashes=1, recoveries=1, timers=1, crash_points=99)
 
@@ -118,10 +119,6 @@ def test_a_proof_is_given_up_at_once_if_a_node_counts_copies():
     assert attempt.obstacle == "each duplicate of Number changes log again"
 
 
-def slow_unless(quick, *values):
-    return pytest.param(*values, marks=() if quick else pytest.mark.slow)
-
-
 SMALL = {name: row for name, row in searched().items() if row.states < 3_000}
 
 
@@ -135,24 +132,21 @@ def test_the_exact_search_agrees_on_a_correct_protocol(name, monkeypatch):
     assert {*usual["never_reached"]} <= {*exact["never_reached"]}
 
 
-SIMPLEST = {row.protocol: row for row in sorted(QUICK, key=lambda row: -row.states)}.values()
+def is_quick(row):
+    tiny = row.states < 50 and 0 < row.steps < 6
+    return row is SMALLEST[row.protocol] and (tiny or is_core(row.protocol))
 
 
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(
     "row",
-    [
-        slow_unless(row in SIMPLEST and row.states < 50 and 0 < row.steps < 6, row)
-        for row in QUICK
-        if row.shortest
-    ],
-    ids=lambda r: f"{r.protocol} {r.bug} {r.property}",
+    [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS if r.shortest and r.states <= 2_000],
 )
 @pytest.mark.sampled
 def test_no_proof_hides_a_known_bug_and_the_exact_search_finds_it_too(row, monkeypatch):
     monkeypatch.setattr(prover, "HEAD_START", 500_000)
     assert bugs.searched(row.protocol, row.bug, row.property, row.options).steps == row.steps
-    if row in SIMPLEST:
+    if row is SMALLEST[row.protocol]:
         exact = bugs.searched(row.protocol, row.bug, row.property, f"{row.options} --exact")
         assert exact.steps is not None
 

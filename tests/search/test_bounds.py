@@ -7,16 +7,16 @@ import pytest
 from docs.generate import bounds
 from playground.catalog.catalog import load, names
 from playground.catalog.searched import FILE, searched
+from tests.model_checker.sweeps import is_core, slow_unless
 
-FEW = 120
-"""The maximum number of states of a search that every test run repeats."""
+QUICK_STATES = 200
+"""The most states of a search that every test run repeats. `make slow` repeats the others."""
 
 
 def test_every_protocol_is_searched() -> None:
     assert set(searched()) == set(names())
 
 
-@pytest.mark.slow
 def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
     for name, row in searched().items():
         file = load(name)
@@ -25,13 +25,20 @@ def test_a_search_has_a_fault_if_the_model_allows_one() -> None:
         assert fault in row.options, name
 
 
-@pytest.mark.parametrize("name", [name for name, row in searched().items() if row.states <= FEW])
-@pytest.mark.sampled
-def test_a_small_search_finds_no_violation(name: str) -> None:
-    assert bounds.again(name, searched()[name].options)
+@pytest.mark.parametrize(
+    "name", [slow_unless(row.states <= QUICK_STATES, name) for name, row in searched().items()]
+)
+def test_a_search_is_clean_and_has_the_recorded_states(name: str) -> None:
+    assert bounds.again(name, searched()[name].options) == searched()[name]
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(900)
-def test_the_file_matches_the_searches() -> None:
+@pytest.mark.parametrize("name", filter(is_core, names()))
+def test_the_search_of_a_core_protocol_begins_without_a_violation(name: str) -> None:
+    """The whole searches are too long for every test run."""
+    report = bounds.found(name, searched()[name].options, f"--states {QUICK_STATES}")
+    assert report["stopped"] == "states"
+
+
+def test_the_generator_writes_the_file_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(bounds, "again", lambda name, _: searched()[name])
     assert bounds.text() == FILE.read_text(encoding="utf-8")

@@ -6,10 +6,11 @@ import pytest
 
 from docs.generate import bugs
 from playground.catalog.catalog import load, names
+from tests.model_checker.sweeps import count_walks_as_time, is_core, slow_unless
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")
-FEW = 2_000
-"""The maximum number of states of a search that other tests reuse."""
+QUICK_STATES = 1_000
+"""The most states of a search that every test run repeats. `make slow` repeats the others."""
 
 
 def rows() -> list[bugs.Row]:
@@ -35,29 +36,43 @@ def rows() -> list[bugs.Row]:
     return found
 
 
-QUICK = [row for row in rows() if row.states <= FEW]
-QUICKEST = [row for row in QUICK if row.states <= 300]
-"""The searches that every test run repeats. The slow test below repeats all."""
+ROWS = rows()
+SMALLEST = {row.protocol: row for row in sorted(ROWS, key=lambda row: -row.states)}
+"""The search with the fewest states of each protocol."""
 
 
-@pytest.mark.parametrize("row", QUICKEST, ids=lambda r: f"{r.protocol} {r.bug} {r.property}")
-@pytest.mark.sampled
-def test_a_bug_is_found_as_the_page_says(row: bugs.Row) -> None:
+def name_of(row: bugs.Row) -> str:
+    return f"{row.protocol} {row.bug} {row.property}"
+
+
+def is_quick(row: bugs.Row) -> bool:
+    return row.states <= QUICK_STATES or (is_core(row.protocol) and row is SMALLEST[row.protocol])
+
+
+@pytest.mark.parametrize("row", [slow_unless(is_quick(r), r, id=name_of(r)) for r in ROWS])
+def test_a_bug_is_found_as_the_page_says(row: bugs.Row, monkeypatch: pytest.MonkeyPatch) -> None:
+    count_walks_as_time(monkeypatch)
     found = bugs.searched(row.protocol, row.bug, row.property, row.options)
-    if not row.shortest:  # how short it gets depends on the time that there is
+    assert found.steps is not None
+    if not row.shortest and "--walks" not in row.options:  # more time may find a shorter livelock
         found = found._replace(steps=row.steps)
     assert found == row
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(600)
-def test_the_page_matches_the_searches() -> None:
+def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With the test above, this shows that the page is up to date, and repeats no search."""
+    results = {(row.protocol, row.bug, row.property): row for row in ROWS}
+
+    def recorded(protocol: str, bug: str, broken: str, options: str) -> bugs.Row:
+        return results[protocol, bug, broken]._replace(options=options)
+
+    monkeypatch.setattr(bugs, "searched", recorded)
     assert bugs.page() == PAGE
 
 
 def test_every_known_bug_is_on_the_page() -> None:
     """The page covers every protocol, and lists no bug that does not exist."""
-    found = {(row.protocol, row.bug, row.property) for row in rows()}
+    found = {(row.protocol, row.bug, row.property) for row in ROWS}
     known = {
         (name, bug.name, broken)
         for name in names()
@@ -68,6 +83,6 @@ def test_every_known_bug_is_on_the_page() -> None:
     assert not found & set(bugs.BEYOND)
 
 
-def test_almost_every_known_bug_is_found_within_seconds() -> None:
+def test_all_known_bugs_but_one_are_listed_with_fewer_than_250000_states() -> None:
     assert len(bugs.BEYOND) <= 1
-    assert max(row.states for row in rows()) < 250_000
+    assert max(row.states for row in ROWS) < 250_000

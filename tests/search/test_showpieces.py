@@ -18,12 +18,6 @@ from playground.session.session import Session
 from tests.helpers import played
 from tests.helpers import session as set_up
 
-PIECES = {
-    f"{name} {piece.name}": (name, piece)
-    for name in names()
-    for piece in load(name).showpieces.values()
-}
-
 FACTS = {
     "available/causal_store concurrent_writes": "p1.store == {x: (A, (1, p1))} and "
     "p2.store == {x: (B, (1, p2))}",
@@ -111,25 +105,25 @@ FACTS = {
 }
 
 
-@pytest.mark.parametrize(("name", "piece"), PIECES.values(), ids=PIECES)
+@pytest.mark.parametrize("case", FACTS)
 @pytest.mark.sampled
-def test_a_showpiece_comes_about_and_leaves_no_more_than_it_says(
-    name: str, piece: Showpiece
-) -> None:
+def test_a_showpiece_is_reached_and_violates_only_the_assumptions_it_declares(case: str) -> None:
+    name, title = case.split()
+    piece = load(name).showpieces[title]
     session = set_up(name)
     found = shown(session, piece.name)
     assert is_there(session, piece, found)
     for line in found.trace:
         session.say(line)
     assert {o.breach.assumption for o in session.state.outside} == {*piece.leaves}
-    assert read_condition(session, FACTS[f"{name} {piece.name}"]).holds(session.state)
+    assert read_condition(session, FACTS[case]).holds(session.state)
     session.say(f"undo {len(found.trace)}")
     assert session.world == set_up(name).world
     assert piece.doc
 
 
-def test_every_showpiece_has_a_description() -> None:
-    assert PIECES.keys() == FACTS.keys()
+def test_every_showpiece_has_an_expected_fact() -> None:
+    assert {f"{name} {title}" for name in names() for title in load(name).showpieces} == {*FACTS}
 
 
 def shown(session: Session, name: str) -> SearchOutcome:
@@ -147,7 +141,7 @@ def is_there(session: Session, piece: Showpiece, found: SearchOutcome) -> bool:
 # ---- initial actions and message loss
 
 
-def test_one_traitor_of_three_is_too_many_though_the_showpiece_is_of_two_of_four() -> None:
+def test_the_number_of_traitors_follows_the_setup() -> None:
     three = set_up("synchronous/om", {"n": 3})
     assert shown(three, "too_many").trace[:2] == (
         "corrupt l2 turncoat",
@@ -163,12 +157,14 @@ def test_one_traitor_of_three_is_too_many_though_the_showpiece_is_of_two_of_four
         ("synchronous/sm", "corrupt c two_faced", "caught"),
     ],
 )
-def test_what_has_been_done_already_is_not_done_again(protocol: str, first: str, name: str) -> None:
+def test_an_initial_action_that_was_already_taken_is_not_repeated(
+    protocol: str, first: str, name: str
+) -> None:
     assert shown(set_up(protocol), name).trace[0] == first
     assert first not in shown(played(protocol, first), name).trace
 
 
-def test_in_rounds_nobody_is_asked_again_what_changes_nothing() -> None:
+def test_in_rounds_an_input_without_effect_is_not_repeated() -> None:
     asked = "ask c Command value=ATTACK"
     assert asked in shown(set_up("synchronous/om"), "outvoted").trace
     assert asked not in shown(played("synchronous/om", asked), "outvoted").trace
@@ -182,7 +178,7 @@ def test_in_rounds_nobody_is_asked_again_what_changes_nothing() -> None:
         ("synchronous/flood_set", {"f": 0}, "secret"),
     ],
 )
-def test_where_it_can_not_come_about_a_sentence_says_so(
+def test_an_unreachable_showpiece_is_reported_in_one_sentence(
     protocol: str, setup: dict[str, Any], name: str
 ) -> None:
     session = set_up(protocol, Map(setup))
@@ -191,7 +187,7 @@ def test_where_it_can_not_come_about_a_sentence_says_so(
     assert not said.lines and session.state.step == 0
 
 
-def test_as_many_crash_as_the_model_still_allows() -> None:
+def test_a_showpiece_uses_the_crashes_that_the_model_still_allows() -> None:
     session = set_up("synchronous/flood_set", {"n": 4, "f": 2})
     whole = shown(session, "secret").trace
     assert sum(line.startswith("crash") for line in whole) == 2
@@ -200,7 +196,7 @@ def test_as_many_crash_as_the_model_still_allows() -> None:
     assert sum(line.startswith("crash") for line in shown(session, "secret").trace) == 1
 
 
-def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
+def test_the_answer_describes_the_showpiece_and_the_violated_assumption() -> None:
     session = set_up("detectors/ping_ack")
     said = answer(session, read(session, "show misled"), shown(session, "misled"))
     assert said.head == (
@@ -213,7 +209,7 @@ def test_the_answer_says_what_is_to_be_seen_and_what_leaves_the_model() -> None:
 # ---- waypoints
 
 
-def test_what_a_showpiece_goes_by_is_brought_about_first() -> None:
+def test_a_waypoint_is_reached_first() -> None:
     session = set_up("leases/fencing")
     found = shown(session, "fenced")
     assert len(found.trace) == 13 and found.result.states < 100  # after that moment
@@ -224,7 +220,7 @@ def test_what_a_showpiece_goes_by_is_brought_about_first() -> None:
     assert shown(session, "fenced").trace == found.trace[-1:]
 
 
-def test_a_showpiece_that_is_there_goes_by_nothing() -> None:
+def test_a_showpiece_that_already_holds_needs_no_waypoint() -> None:
     session = set_up("registers/abd_regular")
     for line in shown(session, "inversion").trace:
         session.say(line)
