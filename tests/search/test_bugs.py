@@ -9,7 +9,7 @@ from playground.catalog.catalog import load, names
 from tests.model_checker.sweeps import count_walks_as_time, is_core, slow_unless
 
 PAGE = bugs.FILE.read_text(encoding="utf-8")
-QUICK_STATES = 1_000
+QUICK_STATES = 300
 """The most states of a search that every test run repeats. `make slow` repeats the others."""
 
 

@@ -6,31 +6,28 @@ import pytest
 
 from docs.generate import forgeries
 from playground.catalog.catalog import names
+from tests.model_checker.sweeps import is_core, slow_unless
 
 PAGE = forgeries.FILE.read_text(encoding="utf-8")
 
-QUICK = [
+QUICK = {
     "broadcast/reliable_broadcast",
     "byzantine/bft_vote",
-    "commit/two_phase_commit",
-    "consensus/paxos",
     "coordination/ricart_agrawala",
     "registers/abd_atomic",
     "replication/multi_paxos",
-    "synchronous/om",
-]
-"""The protocols with quick searches. The slow test below covers all of them."""
+}
+"""The protocols that every test run searches beside the core ones."""
 
 
-@pytest.mark.parametrize("protocol", QUICK)
-@pytest.mark.sampled
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("protocol", [slow_unless(n in QUICK or is_core(n), n) for n in names()])
 def test_a_forgery_breaks_what_the_page_says(protocol: str) -> None:
     assert f"\n{forgeries.row(protocol)}\n" in PAGE
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(600)
-def test_the_page_matches_the_searches() -> None:
+def test_the_generator_writes_the_page_from_these_results(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(forgeries, "row", dict(zip(names(), forgeries.known(), strict=True)).get)
     assert forgeries.page() == PAGE
 
 
