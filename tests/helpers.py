@@ -7,10 +7,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from playground.catalog.catalog import load
+from playground.catalog.catalog import ProtocolFile, load
 from playground.catalog.scenario import parse
+from playground.core.client_programs import client
 from playground.protocol import Map
 from playground.session.playback.playback import Playback
+from playground.session.schedule import Odds
 from playground.session.session import Session
 
 ROOT = Path(__file__).parent.parent
@@ -26,6 +28,25 @@ def played(protocol: str, *lines: str, setup: Mapping[str, Any] = Map()) -> Sess
     for line in lines:
         result.say(line)
     return result
+
+
+def with_workload(protocol: ProtocolFile) -> Session:
+    """Return a session in which the protocol's workload has been submitted."""
+    result = Session(protocol)
+    for ask in protocol.workload(result.nodes):
+        result.history.do(client(*ask))
+    return result
+
+
+def allowed_faults(run: Session) -> Odds:
+    """Return the odds of a random schedule with every fault that the model allows."""
+    model = run.world.rules.model
+    return Odds(
+        loss=0.1 if "lossy" in model.links else 0,
+        duplicate=0.1 if "duplicating" in model.links else 0,
+        crashes=model.crashes,
+        recover=0.5 if model.recovery else 0,
+    )
 
 
 def playback(source: str) -> Playback:

@@ -37,13 +37,13 @@ from playground.session.playback.save import script
 from playground.session.schedule import RandomSchedule
 from playground.session.session import Session
 from playground.text.errors import BadInput
-from tests.protocols.test_walks import asked, odds
+from tests.helpers import allowed_faults, with_workload
 
 TESTS = Path(__file__).parent
 OF_ALL = [
     TESTS / "scenarios/test_scenarios.py",
     TESTS / "search/test_bugs.py",
-    TESTS / "protocols/test_walks.py",
+    TESTS / "protocols/test_conformance.py",
 ]
 """They test every protocol."""
 
@@ -223,8 +223,8 @@ def runs(protocol: str) -> list[Run]:
         if "bug" not in scenario.setup:
             found.append((scenario.setup, [line for step in scenario.step for line in step.do]))
     for seed in range(RUNS):
-        session = asked(protocol)
-        session.run(RandomSchedule(seed, odds(session)), STEPS)
+        session = with_workload(load(protocol))
+        session.run(RandomSchedule(seed, allowed_faults(session)), STEPS)
         found.append(({}, script(session)))
     return found
 

@@ -23,7 +23,7 @@ from playground.tui.widgets.node_lines import pane_height, pane_lines
 from playground.tui.widgets.queue import AGE, queue_line
 from playground.values import parts_of
 from playground.views.view import node_view, queue_row
-from tests.protocols.test_walks import asked, odds
+from tests.helpers import allowed_faults, with_workload
 
 PANE, QUEUE = 24, 70  # the narrowest pane and the inside of the queue at 120x40
 MAX_ROWS = 5
@@ -45,8 +45,8 @@ def scenarios_by_protocol():
 
 def random_run(name, seed):
     """A run of the workload with every fault that the model allows."""
-    session = asked(name)
-    session.run(RandomSchedule(seed, odds(session)), STEPS)
+    session = with_workload(load(name))
+    session.run(RandomSchedule(seed, allowed_faults(session)), STEPS)
     return session
 
 

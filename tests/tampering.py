@@ -22,7 +22,7 @@ from playground.views.cluster import cluster
 from playground.views.picture_export import as_json
 from playground.views.pictures import drawings, stacked
 from playground.views.view import happened, node_view
-from tests.protocols.test_walks import asked
+from tests.helpers import with_workload
 from tests.readability import message, pane, random_run, scripted_runs, states
 
 STEPS = 25
@@ -119,7 +119,7 @@ def play(session, lines):
 
 def faults(name, trials, scenarios=True):
     """Try so many accepted attacks; return each different fault with the way to it."""
-    usual = asked(name)
+    usual = with_workload(load(name))
     usual.say(f"run live {STEPS}")
     sessions = [*scripted_runs(name), random_run(name, 0)] if scenarios else [usual]
     ends = {session: session.history.mark() for session in sessions}

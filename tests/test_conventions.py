@@ -8,6 +8,7 @@ import re
 import subprocess
 import sys
 import zipfile
+from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -40,16 +41,20 @@ def parse(file: Path) -> ast.Module:
     return ast.parse(file.read_text(encoding="utf-8"), where(file))
 
 
-each_protocol_file = pytest.mark.parametrize("file", sources("protocols"), ids=where)
+@pytest.fixture(scope="module")
+def protocol_files() -> dict[Path, ast.Module]:
+    trees = {file: parse(file) for file in sources("protocols")}
+    assert ROOT / "protocols/consensus/paxos.py" in trees
+    return trees
 
 
 # ---- what a protocol file knows
 
 
-def imports(file: Path) -> Iterator[str]:
+def imports(file: Path, tree: ast.Module) -> Iterator[str]:
     """Every module that the file imports; `from a import b` is `a`, or `a.b` if that is a file."""
     package = module(file) if file.name == "__init__.py" else module(file).rpartition(".")[0]
-    for node in ast.walk(parse(file)):
+    for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom):
@@ -66,12 +71,21 @@ def sibling(name: str) -> str:
     return re.sub(r"_(wrong|traitor)$", "", name)
 
 
-@each_protocol_file
-def test_a_protocol_knows_the_vocabulary_and_its_own_family_only(file: Path) -> None:
+def test_a_protocol_imports_only_the_vocabulary_and_its_own_family(
+    protocol_files: dict[Path, ast.Module],
+) -> None:
     """It may build on its neighbours, but only its own sibling knows a known bug or a traitor."""
-    family = {module(f) for f in file.parent.glob("*.py") if sibling(module(f)) == module(f)}
-    known = {*family, sibling(module(file)), *PLAIN_PYTHON} - {module(file)}
-    assert {n for n in imports(file) if not f"{n}.".startswith("playground.protocol.")} <= known
+    modules = {file: module(file) for file in protocol_files}
+    families = defaultdict(set)
+    for file, name in modules.items():
+        if sibling(name) == name:
+            families[file.parent].add(name)
+    forbidden = []
+    for file, name in modules.items():
+        allowed = {*families[file.parent], sibling(name), *PLAIN_PYTHON} - {name}
+        others = set(imports(file, protocol_files[file])) - allowed
+        forbidden += [(name, n) for n in others if not f"{n}.".startswith("playground.protocol.")]
+    assert forbidden == []
 
 
 # ---- what fits on a page
@@ -84,17 +98,18 @@ def lines_of_code(function: ast.FunctionDef, text: list[str]) -> int:
     return sum(not line.lstrip().startswith("#") for line in span if line.strip())
 
 
-@each_protocol_file
-def test_a_handler_has_at_most_12_lines_of_code(file: Path) -> None:
-    text = file.read_text(encoding="utf-8").splitlines()
-    handlers = [
-        method
-        for role in ast.walk(parse(file))
-        if isinstance(role, ast.ClassDef)
-        for method in role.body
-        if isinstance(method, ast.FunctionDef) and method.decorator_list
-    ]
-    assert {h.name: n for h in handlers if (n := lines_of_code(h, text)) > 12} == {}
+def test_a_handler_has_at_most_12_lines_of_code(protocol_files: dict[Path, ast.Module]) -> None:
+    lengths = {}
+    for file, tree in protocol_files.items():
+        text = file.read_text(encoding="utf-8").splitlines()
+        lengths |= {
+            f"{where(file)}:{method.lineno} {method.name}": lines_of_code(method, text)
+            for role in ast.walk(tree)
+            if isinstance(role, ast.ClassDef)
+            for method in role.body
+            if isinstance(method, ast.FunctionDef) and method.decorator_list
+        }
+    assert lengths and {handler: n for handler, n in lengths.items() if n > 12} == {}
 
 
 # ---- what the linters and the wheel would overlook
@@ -136,17 +151,20 @@ def test_the_wheel_finds_its_protocols_from_any_directory(
         for file in sources("protocols")
         if not file.name.startswith("_") and sibling(module(file)) == module(file)
     }
-    if not names:
-        return
+    assert "consensus/paxos" in names
     site, elsewhere = tmp_path / "site", tmp_path / "elsewhere"
     wheel.extractall(site)
     elsewhere.mkdir()
+    # The project is also installed from its sources, which must not stand in for the wheel.
+    origins = "import playground, protocols; print(playground.__file__, protocols.__file__)"
+    program = f"{origins}; from playground.cli import main; main()"
     listed = subprocess.run(
-        [sys.executable, "-c", "from playground.cli import main; main()", "list", "--json"],
+        [sys.executable, "-c", program, "list", "--json"],
         cwd=elsewhere,
         env=os.environ | {"PYTHONPATH": str(site)},
         check=True,
         capture_output=True,
         text=True,
     ).stdout
+    assert listed.partition("\n")[0].count(str(site)) == 2
     assert {name for name in names if f'"{name}"' not in listed} == set()

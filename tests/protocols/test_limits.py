@@ -1,21 +1,9 @@
 """Protocols at the edges of their options, and the limits that their pages state."""
 
-from fractions import Fraction
-
 import pytest
 
-from playground.catalog.catalog import names
-from playground.testing import BadInput, fuzz, load
+from playground.testing import fuzz, load
 from tests.helpers import played
-
-
-@pytest.mark.parametrize("name", names())
-def test_negative_sizes_and_durations_are_refused(name):
-    protocol = load(name)
-    for key, parameter in protocol.parameters.items():
-        if type(parameter.default) in (int, Fraction, type(None)):
-            with pytest.raises(BadInput):
-                protocol.setup({key: -1})
 
 
 def test_a_negative_withdrawal_is_declined():

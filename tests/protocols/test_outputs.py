@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import pytest
 
+from playground.catalog.catalog import load
 from playground.protocol.detector import Trust
 from playground.protocol.election import Elected
 from playground.protocol.events import Emit
 from playground.protocol.exclusion import Entered, Left
 from playground.session.schedule import FairSchedule
-from tests.protocols.test_walks import asked
+from tests.helpers import with_workload
 
 
 def reports(name, kind):
     """Who outputs what, in a run of the workload without failures."""
-    run = asked(name)
+    run = with_workload(load(name))
     run.run(FairSchedule(), 150)
     steps = [s for _, result in run.history.walk(1, run.state.step) for s in result.step.node_steps]
     outputs = [(s.pid, e.output) for s in steps for e in s.effects if isinstance(e, Emit)]
@@ -24,7 +25,9 @@ def reports(name, kind):
 @pytest.mark.parametrize("name", ["coordination/ring_lcr", "coordination/bully"])
 def test_everybody_reports_the_same_leader(name):
     last = dict(reports(name, Elected))
-    assert last.keys() == asked(name).world.nodes.keys() and len({*last.values()}) == 1
+    assert (
+        last.keys() == with_workload(load(name)).world.nodes.keys() and len({*last.values()}) == 1
+    )
 
 
 @pytest.mark.parametrize(

@@ -293,18 +293,17 @@ def test_who_jumps_decides_with_the_second_propose(n: int, highest: int) -> None
     assert proposes_until_decided(behind(n, highest, jump=True), 99) == 2
 
 
-@pytest.mark.parametrize("n", [2, 3, 5])
-@pytest.mark.parametrize("highest", range(1, 40))
-def test_after_a_jump_the_next_ballot_is_the_own_next_one_above_all_that_was_seen(
-    n: int, highest: int
-) -> None:
-    run = played("consensus/synod_ofcons", "ask p1 Propose value=v1", setup={"n": n, "jump": True})
-    run.say(f"forge Abort p2>p1 ballot=1 seen={highest}")
-    run.say("deliver ABORT p2>p1")
-    run.say("ask p1 Propose value=v1")
-    [p1, *_] = processes(run.world)
-    assert p1.ballot % n == 1 % n
-    assert highest < p1.ballot <= max(highest, 1) + n
+def test_after_a_jump_the_next_ballot_is_the_lowest_own_one_above_all_seen() -> None:
+    for n in (2, 3, 5):
+        run = played(PROTOCOL.name, "ask p1 Propose value=v1", setup={"n": n, "jump": True})
+        proposed = run.history.mark()
+        for highest in range(1, 3 * n + 2):  # every remainder, three times
+            run.say(f"forge Abort p2>p1 ballot=1 seen={highest}")
+            run.say("deliver ABORT p2>p1")
+            run.say("ask p1 Propose value=v1")
+            ballot = processes(run.world)[0].ballot
+            assert ballot % n == 1 and highest < ballot <= highest + n, (n, highest)
+            run.history.roll_back(proposed)
 
 
 def test_in_the_duel_every_propose_returns_and_none_decides() -> None:

@@ -9,7 +9,6 @@ from playground.search import Faults, search
 from playground.search.find import find_violation
 from playground.search.inputs import asks
 from playground.search.options import SearchOptions
-from playground.session.simulate import workload
 from playground.testing import fuzz
 from playground.text.errors import BadInput
 from playground.views.picture_export import as_json
@@ -139,15 +138,3 @@ def test_numbers_can_be_broadcast():
 def test_an_oracle_cannot_name_an_unknown_node():
     with pytest.raises(BadInput, match="unknown node 'zz'"):
         played("multi_paxos", "ask p1 Appoint who=zz")
-
-
-@pytest.mark.parametrize("name", names())
-def test_a_small_setup_runs_its_workload_or_is_refused_at_once(name):
-    sizes = [key for key, p in load(name).parameters.items() if type(p.default) is int]
-    for setup in ({key: size} for key in sizes for size in (0, 1)):
-        try:
-            run = session(name, setup)
-        except BadInput:
-            continue
-        for line in [*workload(run), "run fifo 10"]:
-            run.say(line)

@@ -359,12 +359,16 @@ def test_a_presumed_commit_needs_no_acks() -> None:
 # ---- stale messages
 
 
-@each_presumption
-@pytest.mark.parametrize("form", FORMS)
-@pytest.mark.sampled
+@pytest.mark.parametrize(
+    ("presume", "form"),
+    [
+        (presume, form)
+        for presume in PRESUMPTIONS
+        for form in FORMS
+        if presume != "commit" or form in ("plain", "colocated")  # nobody may prepare unasked
+    ],
+)
 def test_replaying_every_message_of_a_happy_run_breaks_nothing(presume: str, form: str) -> None:
-    if presume == "commit" and form in ("first", "unasked"):
-        return  # nobody prepares unasked under presumed commit
     run = happy(3, form, presume)
     for number in range(1, run.state.numbers + 1):
         run.say(f"replay m{number}")

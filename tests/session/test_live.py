@@ -2,13 +2,12 @@
 
 import pytest
 
-from playground.catalog.catalog import load, names
+from playground.catalog.catalog import load
 from playground.session.playback.save import script
 from playground.session.session import Session
-from playground.session.simulate import Plan, simulate, workload
-from playground.session.verdicts import bugs
+from playground.session.simulate import Plan, simulate
 from playground.session.waiting import why_idle
-from tests.helpers import played, session
+from tests.helpers import played
 
 RUN = "run live 250"
 SUBMIT, CALL = "ask p3 Submit command=", "ask c1 Call f=write value="
@@ -70,16 +69,6 @@ def test_requests_succeed_after_the_leader_fails(protocol, setup, leader, ask, c
         run.say("heal")
         run.say(RUN)
     assert run.reached(run.state) and not run.state.broken and not run.outside()
-
-
-@pytest.mark.parametrize("protocol", names())
-def test_every_workload_reaches_its_goals_inside_the_model(protocol):
-    run = session(protocol)
-    for line in workload(run):
-        run.say(line)
-    run.settle()
-    assert run.reached(run.state)
-    assert not run.outside() and not bugs(run.state, run.properties)
 
 
 @pytest.mark.parametrize("protocol", ["raft", "multi_paxos"])

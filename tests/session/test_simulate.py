@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from playground.catalog.catalog import load, names
+from playground.catalog.catalog import load
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, run, simulate
 from playground.text.errors import BadInput
@@ -40,15 +40,6 @@ def test_the_fifo_schedule_knows_faults_too() -> None:
     lossy = simulate(Plan(PAXOS, odds=Odds(loss=0.5)), runs=5)
     assert len({outcome.cost["total"] for outcome in lossy.outcomes}) > 1
     assert lossy.verdicts()["decided"] == {"reached": 5}
-
-
-@pytest.mark.parametrize("name", names())
-def test_every_goal_gets_a_verdict_after_a_workload_without_faults(name: str) -> None:
-    protocol = load(name)
-    given_up = protocol.model(protocol.setup()).gives_up
-    verdicts = run(Plan(protocol)).verdicts
-    promised = [p.name for p in protocol.properties if p.name not in given_up]
-    assert {verdicts[name] for name in promised} <= {"holds", "reached"}
 
 
 def test_a_majority_of_crashes_blocks() -> None:
