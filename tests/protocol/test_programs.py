@@ -12,7 +12,6 @@ from playground.model_checker.errors import SearchError
 from playground.model_checker.faults import Faults
 from playground.protocol import Model
 from playground.protocol.registers import Read, Write
-from playground.search import search
 from playground.search.find import find_violation
 from playground.search.inputs import asks
 from playground.search.options import SearchOptions
@@ -24,6 +23,7 @@ from playground.text.grammar import parse
 from playground.views.view import node_view
 from tests.helpers import played, session
 from tests.model_checker.plain import explore
+from tests.protocols.searches import search
 
 PLACE = "tests/protocol/examples/register.py"
 FILE = load(PLACE)

@@ -22,6 +22,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
+from tests.protocols.searches import verify
 
 REGULAR, ATOMIC, MWMR = "registers/abd_regular", "registers/abd_atomic", "registers/abd_mwmr"
 ALL = (REGULAR, ATOMIC, MWMR)
@@ -97,14 +98,11 @@ SLOW = [
 
 
 @pytest.mark.parametrize(("name", "setup", "lines", "faults", "worlds"), SEARCHES)
-@pytest.mark.sampled
 def test_no_run_breaks_what_is_promised(
     name: str, setup: dict[str, Any], lines: list[str], faults: Faults, worlds: int
 ) -> None:
     start = played(name, *lines, setup=setup).world
-    report = explore(start, promised(name, start), faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(start, promised(name, start), faults, worlds)
 
 
 @pytest.mark.slow

@@ -13,7 +13,8 @@ from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from tests.helpers import played
-from tests.model_checker.plain import Faults, explore
+from tests.model_checker.plain import Faults
+from tests.protocols.searches import verify
 
 NAME = "available/active_replication_ca"
 
@@ -33,9 +34,7 @@ def test_no_run_of_one_group_looks_like_two_copies(calls: int, worlds: int) -> N
     protocol = load(NAME)
     promised = [p for p in protocol.properties if p.name != "linearizable"]
     asks = (Ask("p1", Call("push", "A")), Ask("p2", Call("pop")), Ask("p3", Call("pop")))
-    report = explore(played(NAME).world, promised, Faults(extra=asks[:calls]))
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(played(NAME).world, promised, Faults(extra=asks[:calls]), worlds)
 
 
 @settings(max_examples=10)

@@ -5,9 +5,10 @@ from __future__ import annotations
 import pytest
 
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search, simulate
+from playground.testing import BadInput, Faults, load, simulate
 from protocols.impossibility.atm_bank import payments
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "impossibility/atm_bank"
 ATM = load(NAME)

@@ -7,11 +7,11 @@ import pytest
 from playground.catalog.catalog import load
 from playground.model_checker.faults import Faults
 from playground.protocol import Pid
-from playground.search import search
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
 from protocols.available.bayou import Book, Booked, Look, Move, Server
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "available/bayou"
 FILE = load(NAME)

@@ -9,8 +9,9 @@ import pytest
 from playground.core import World
 from playground.session.bivalence import bivalent
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, replay, search, simulate
+from playground.testing import BadInput, Faults, load, replay, simulate
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "impossibility/ben_or"
 BEN_OR = load(NAME)

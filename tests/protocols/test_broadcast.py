@@ -16,7 +16,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.broadcast._total_order import Member
 from tests.helpers import played
-from tests.model_checker.plain import Faults, explore
+from tests.model_checker.plain import Faults
+from tests.protocols.searches import verify
 
 ASK = "ask p1 Broadcast m=a"
 
@@ -57,7 +58,6 @@ SEARCHES: list[tuple[str, dict[str, Any], str, Faults, int]] = [
 
 
 @pytest.mark.parametrize(("name", "setup", "senders", "faults", "worlds"), SEARCHES)
-@pytest.mark.sampled
 def test_no_run_breaks_what_is_promised(
     name: str, setup: dict[str, Any], senders: str, faults: Faults, worlds: int
 ) -> None:
@@ -67,9 +67,7 @@ def test_no_run_breaks_what_is_promised(
     promised = [p for p in protocol.properties if p.name not in given_up]
     asks = tuple(Ask(pid, Broadcast(f"m{i}")) for i, pid in enumerate(senders.split(), start=1))
     start = played(f"broadcast/{name}", setup=setup).world
-    report = explore(start, promised, Faults(**{**vars(faults), "extra": asks}))
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(start, promised, Faults(**{**vars(faults), "extra": asks}), worlds)
 
 
 # ---- total order

@@ -19,7 +19,8 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.available.causal_store import Move
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, explore
+from tests.model_checker.plain import Faults
+from tests.protocols.searches import verify
 
 NAME = "available/causal_store"
 STORE = load(NAME)
@@ -63,11 +64,8 @@ SEARCHES: list[Any] = [
 
 
 @pytest.mark.parametrize(("n", "lines", "faults", "worlds"), SEARCHES)
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(n: int, lines: list[str], faults: Faults, worlds: int) -> None:
-    report = explore(played(NAME, *lines, setup={"n": n}).world, KEPT, faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(played(NAME, *lines, setup={"n": n}).world, KEPT, faults, worlds)
 
 
 def stormy(seed: int, n: int) -> Session:
@@ -146,9 +144,7 @@ def test_a_replica_that_crashes_forgets_who_waits_and_is_asked_again() -> None:
 def test_no_run_of_a_client_that_moves_breaks_a_property() -> None:
     start = played(NAME, "ask c1 Put key=x value=A", setup={"n": 2, "clients": 1}).world
     extra = (Ask("c1", Move("p2")), Ask("c1", Get("x")))
-    report = explore(start, KEPT, Faults(timers=1, duplicates=1, extra=extra))
-    assert report.complete and report.violation is None
-    assert report.worlds == 2010
+    verify(start, KEPT, Faults(timers=1, duplicates=1, extra=extra), 2010)
 
 
 def test_a_write_that_comes_when_it_is_overwritten_is_causal_but_not_fifo() -> None:

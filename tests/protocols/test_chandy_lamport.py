@@ -7,9 +7,10 @@ from typing import Any
 import pytest
 
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search, simulate
+from playground.testing import BadInput, Faults, load, simulate
 from protocols.coordination import chandy_lamport as cl
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "coordination/chandy_lamport"
 TWO = [("p1", cl.Pay("p2", 10)), ("p1", cl.Snapshot()), ("p2", cl.Snapshot())]
@@ -23,7 +24,6 @@ TWO = [("p1", cl.Pay("p2", 10)), ("p1", cl.Snapshot()), ("p2", cl.Snapshot())]
         pytest.param(TWO[:2], {"n": 2, "carried": True}, 547, id="over a transport"),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: Any, setup: dict[str, Any], states: int) -> None:
     found = search(cl, faults=Faults(timers=1), setup=setup, asks=asks)
     found.check()

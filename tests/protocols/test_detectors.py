@@ -34,6 +34,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 BEATING = ["heartbeat", "eventually_perfect", "omega", "fixed_timeout"]
 PERFECT = ["heartbeat", "ping_ack"]
@@ -95,6 +96,11 @@ def search(name: str, setup: Mapping[str, Any], faults: Faults, *properties: str
     return explore(start, checked, faults, limit=100_000)
 
 
+def verify_detector(name: str, setup: Mapping[str, Any], faults: Faults, worlds: int) -> set[str]:
+    run = session(f"detectors/{name}", setup)
+    return verify(run.world, run.protocol.properties, faults, worlds)
+
+
 def until(time: int, **faults: int) -> Faults:
     return replace(Faults(until=Instant(time)), **faults)  # type: ignore[arg-type]
 
@@ -112,10 +118,8 @@ def until(time: int, **faults: int) -> Faults:
 def test_where_delays_are_bounded_no_run_makes_a_mistake(
     name: str, setup: Mapping[str, Any], faults: Faults, worlds: int
 ) -> None:
-    report = search(name, setup, faults)
-    assert report.complete and report.violation is None
-    assert report.reached == {"completeness", "eventual_accuracy", "acquaintance"}
-    assert report.worlds == worlds
+    reached = verify_detector(name, setup, faults, worlds)
+    assert reached == {"completeness", "eventual_accuracy", "acquaintance"}
 
 
 @pytest.mark.parametrize(
@@ -148,9 +152,7 @@ def test_a_recovery_notice_is_never_wrong(lives: int, worlds: int) -> None:
 def test_no_run_of_a_larger_system_breaks_a_property(
     name: str, setup: Mapping[str, Any], faults: Faults, worlds: int
 ) -> None:
-    report = search(name, setup, faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify_detector(name, setup, faults, worlds)
 
 
 @pytest.mark.parametrize("name", ["eventually_perfect", "fixed_timeout"])

@@ -8,11 +8,11 @@ from playground.catalog.catalog import load
 from playground.model_checker.faults import Faults
 from playground.protocol import Map
 from playground.protocol.registers import Get, Put
-from playground.search import search
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, run, simulate
 from protocols.available.dynamo import Answer, Node, Version, newest
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "available/dynamo"
 FILE = load(NAME)

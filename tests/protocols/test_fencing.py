@@ -22,6 +22,7 @@ from playground.text.errors import BadInput
 from protocols.leases.fencing import Store
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 FENCING = load("leases/fencing")
 FIRST = ("deliver LeaseReq c1>g", "deliver LeaseGrant g>c1", "fire c1 Act")
@@ -91,18 +92,13 @@ def search(setup: Mapping[str, Any], lines: tuple[str, ...], faults: Faults, *id
 def test_no_old_owner_writes_over_a_new_one(
     setup: Mapping[str, Any], lines: tuple[str, ...], faults: Faults, worlds: int
 ) -> None:
-    report = search(setup, lines, faults)
-    assert report.complete and report.violation is None
-    assert report.reached == {"stored"}
-    assert report.worlds == worlds
+    assert verify(run(*lines, **setup).world, FENCING.properties, faults, worlds) == {"stored"}
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 def test_no_old_owner_writes_over_a_new_one_before_it_is_dead() -> None:
-    report = search(KILL, BOTH, TIME)
-    assert report.complete and report.violation is None
-    assert report.worlds == 18_191
+    verify(run(*BOTH, **KILL).world, FENCING.properties, TIME, 18_191)
 
 
 # ---- known bugs

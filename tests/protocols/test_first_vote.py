@@ -6,8 +6,9 @@ import pytest
 
 from playground.session.bivalence import bivalent
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search
+from playground.testing import BadInput, Faults, load
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "impossibility/first_vote"
 VOTES = "ask q1 Propose value=0", "ask q2 Propose value=1"

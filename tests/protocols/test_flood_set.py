@@ -65,7 +65,6 @@ def test_if_each_value_is_told_once_messages_are_saved(inputs: str, messages: in
 @pytest.mark.parametrize(
     ("n", "f", "worlds"), [(2, 1, 32), (3, 0, 8), (3, 1, 100), (3, 2, 468), (4, 1, 272)]
 )
-@pytest.mark.sampled
 def test_no_pattern_of_crashes_breaks_a_property(n: int, f: int, worlds: int, opt: bool) -> None:
     outcomes = [outcome(inputs, f, f + 1, opt=opt) for inputs in inputs_of(n)]
     assert set().union(*(broken for _, broken in outcomes)) == set()

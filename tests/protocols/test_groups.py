@@ -9,13 +9,14 @@ from hypothesis import strategies as st
 from playground.protocol.broadcast import Broadcast
 from playground.protocol.detector import Accuse
 from playground.protocol.groups import settled
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.groups import group_membership, virtual_synchrony
 from protocols.groups.virtual_synchrony import Process
 from tests.helpers import played
+from tests.protocols.searches import search
 
 GROUP = "groups/group_membership"
 

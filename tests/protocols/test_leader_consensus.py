@@ -6,8 +6,9 @@ from typing import Any
 
 import pytest
 
-from playground.testing import Faults, load, search, simulate
+from playground.testing import Faults, load, simulate
 from tests.helpers import played
+from tests.protocols.searches import search
 
 CONSENSUS = load("consensus/leader_consensus")
 ELECTION = load("coordination/leader_by_consensus")

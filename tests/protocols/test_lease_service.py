@@ -23,6 +23,7 @@ from playground.text.errors import BadInput
 from protocols.leases.lease_service import Acquire, GiveUp
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 LEASES = load("leases/lease_service")
 GRANT = ("ask h1 Acquire", "deliver LeaseReq h1>g", "deliver LeaseGrant g>h1")
@@ -99,18 +100,14 @@ def search(setup: Mapping[str, Any], lines: tuple[str, ...], faults: Faults, *id
 def test_at_no_time_there_are_two_owners(
     setup: Mapping[str, Any], lines: tuple[str, ...], faults: Faults, worlds: int
 ) -> None:
-    report = search(setup, lines, faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(run(*lines, **setup).world, LEASES.properties, faults, worlds)
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 def test_at_no_time_there_are_two_owners_whoever_crashes_when() -> None:
     faults = replace(TIME, crashes=1, recoveries=1, extra=(H2,))
-    report = search(SMALL, TWO[:1], faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == 10_281
+    verify(run(*TWO[:1], **SMALL).world, LEASES.properties, faults, 10_281)
 
 
 # ---- known bugs

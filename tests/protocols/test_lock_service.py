@@ -8,10 +8,11 @@ from playground.model_checker.result import Bounds
 from playground.protocol import Instant
 from playground.protocol.detector import Appoint
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, search
+from playground.testing import BadInput, Faults
 from protocols.coordination import lock_service as lk
 from protocols.replication import multi_paxos
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "coordination/lock_service"
 

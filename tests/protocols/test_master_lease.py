@@ -7,18 +7,18 @@ import pytest
 from playground.protocol import Input, Instant
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Confirm, Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
 from protocols.replication import master_lease
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/master_lease"
 
 LEADS: tuple[str, Input] = ("p1", Appoint("p1"))
 
 
-@pytest.mark.sampled
 def test_no_run_breaks_a_property() -> None:
     asks = [LEADS, ("p1", Submit("A")), ("p1", Confirm(1))]
     faults = Faults(until=Instant(9))

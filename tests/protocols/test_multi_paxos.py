@@ -12,12 +12,13 @@ from hypothesis import strategies as st
 from playground.protocol import Input
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.replication import multi_paxos
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/multi_paxos"
 
@@ -39,7 +40,6 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), A]
                      id="a leader that tries again", marks=pytest.mark.slow),
     ],
 )  # fmt: skip
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, states: int) -> None:
     found = search(multi_paxos, None, faults, setup={"n": n}, asks=asks)
     found.check()

@@ -22,10 +22,10 @@ from playground.protocol.graphs import (
     without,
 )
 from playground.protocol.transports import Transmit
-from playground.search import search
 from playground.session.simulate import Plan, simulate
 from tests.helpers import played
 from tests.model_checker.plain import explore
+from tests.protocols.searches import search
 
 ROUTING, TOPOLOGY = load("substrate/routing"), load("substrate/topology")
 

@@ -26,7 +26,8 @@ from playground.text.errors import BadInput
 from protocols.consensus import synod_ofcons as synod
 from protocols.consensus.omega_consensus import Process
 from tests.helpers import played
-from tests.model_checker.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, explore
+from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/omega_consensus")
 PROPERTIES = PROTOCOL.properties
@@ -76,10 +77,6 @@ def processes(run: Session) -> list[Process]:
     return list(run.world.all(Process))
 
 
-def holds(report: Report) -> bool:
-    return report.complete and report.violation is None
-
-
 # ---- every world within the bounds
 
 
@@ -94,9 +91,9 @@ def holds(report: Report) -> bool:
 def test_with_leaders_that_call_once_there_are_just_the_worlds_of_synod(
     asks: list[Action], options: dict[str, Any], worlds: int
 ) -> None:
-    report = explore(world(asks, **options), PROPERTIES, Faults(timers=0))
-    assert holds(report) and report.worlds == worlds
-    assert {"chosen", "decided"} <= report.reached
+    assert {"chosen", "decided"} <= verify(
+        world(asks, **options), PROPERTIES, Faults(timers=0), worlds
+    )
 
 
 @pytest.mark.parametrize(
@@ -109,8 +106,7 @@ def test_with_leaders_that_call_once_there_are_just_the_worlds_of_synod(
     ],
 )
 def test_two_leaders_of_two_agree_however_often_they_try(faults: Faults, worlds: int) -> None:
-    report = explore(world(RIVALS, n=2), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(RIVALS, n=2), PROPERTIES, faults, worlds)
 
 
 LIES = (lead("p1", "p1"), lead("p2", "p2"))
@@ -126,16 +122,13 @@ FICKLE = (*LIES, lead("p1", "p2"), lead("p2", "p1"))
     ],
 )
 def test_two_of_two_agree_whatever_omega_says_and_when(faults: Faults, worlds: int) -> None:
-    report = explore(world(TWO, n=2), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
-    assert {"chosen", "decided"} <= report.reached
+    assert {"chosen", "decided"} <= verify(world(TWO, n=2), PROPERTIES, faults, worlds)
 
 
 @pytest.mark.slow
 def test_two_leaders_of_three_agree() -> None:
     start = world(RIVALS, hush=True, n=3, skip_first_read=True)
-    report = explore(start, PROPERTIES, Faults(timers=0))
-    assert holds(report) and report.worlds == 1500
+    verify(start, PROPERTIES, Faults(timers=0), 1500)
 
 
 @pytest.mark.slow
@@ -167,8 +160,7 @@ def test_two_leaders_of_three_agree() -> None:
 def test_leaders_agree_in_larger_worlds(
     asks: list[Action], options: dict[str, Any], faults: Faults, worlds: int
 ) -> None:
-    report = explore(world(asks, hush=options["n"] == 3, **options), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(asks, hush=options["n"] == 3, **options), PROPERTIES, faults, worlds)
 
 
 # ---- random runs, in which Omega says anything

@@ -25,9 +25,8 @@ def reports(name, kind):
 @pytest.mark.parametrize("name", ["coordination/ring_lcr", "coordination/bully"])
 def test_everybody_reports_the_same_leader(name):
     last = dict(reports(name, Elected))
-    assert (
-        last.keys() == with_workload(load(name)).world.nodes.keys() and len({*last.values()}) == 1
-    )
+    assert last.keys() == {node.pid for node in load(name).setup()}
+    assert len({*last.values()}) == 1
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,8 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.consensus.paxos import NONE, Proposal, Proposer
 from tests.helpers import played, session
-from tests.model_checker.plain import Faults, Report, explore
+from tests.model_checker.plain import Faults, explore
+from tests.protocols.searches import verify
 
 PAXOS = load("consensus/paxos")
 
@@ -37,10 +38,6 @@ QUIET = Faults(timers=0)
 
 def started(*lines: str, **arguments: Any) -> World:
     return played("consensus/paxos", *lines, setup=arguments).world
-
-
-def search(world: World, faults: Faults, limit: int = 1_000_000) -> Report:
-    return explore(world, PAXOS.properties, faults, limit)
 
 
 def fields(run: Session, pid: str) -> dict[str, Any]:
@@ -117,12 +114,8 @@ TORN = replace(DOWN, crash_points=3)
         pytest.param(run_of_one(n=3), QUIET, 216, id="three in all roles"),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(start: World, faults: Faults, worlds: int) -> None:
-    report = search(start, faults)
-    assert report.complete and report.violation is None
-    assert report.reached == {"chosen", "decided"}
-    assert report.worlds == worlds
+    assert verify(start, PAXOS.properties, faults, worlds) == {"chosen", "decided"}
 
 
 @pytest.mark.slow
@@ -298,7 +291,8 @@ def test_there_is_a_search_for_every_known_bug() -> None:
 
 @pytest.mark.parametrize("bug", SHORTEST)
 def test_a_search_finds_what_a_known_bug_breaks_first(bug: str) -> None:
-    report = search(*FOUND_BY_SEARCH[bug])
+    start, faults = FOUND_BY_SEARCH[bug]
+    report = explore(start, PAXOS.properties, faults)
     assert report.violation is not None
     assert report.violation.property.ids[0] == PAXOS.bugs[bug].breaks[0]
     assert len(report.violation.trace) == SHORTEST[bug]

@@ -7,8 +7,9 @@ from typing import Any
 import pytest
 
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search, simulate
+from playground.testing import BadInput, Faults, load, simulate
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "commit/paxos_commit"
 COMMIT = load(NAME)

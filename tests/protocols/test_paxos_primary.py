@@ -11,12 +11,13 @@ from hypothesis import strategies as st
 from playground.protocol import Input
 from playground.protocol.detector import Accuse, Appoint
 from playground.protocol.logs import Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from protocols.replication import paxos_primary
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/paxos_primary"
 
@@ -34,7 +35,6 @@ CRASH = Faults(timers=0, crashes=1, recoveries=1, crash_points=9)
         ),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, states: int) -> None:
     found = search(paxos_primary, None, faults, setup={"n": n}, asks=asks)
     found.check()

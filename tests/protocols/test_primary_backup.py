@@ -9,13 +9,14 @@ import pytest
 from playground.protocol import Input, Instant
 from playground.protocol.detector import Accuse
 from playground.protocol.logs import Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
 from playground.session.verdicts import promised
 from playground.text.errors import BadInput
 from protocols.replication import primary_backup
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "replication/primary_backup"
 YOU = {"detector": "detectors/scripted"}

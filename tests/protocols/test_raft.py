@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from playground.protocol import Input
 from playground.protocol.logs import Confirm, Submit
 from playground.protocol.services import Call
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
@@ -20,6 +20,7 @@ from playground.session.verdicts import bugs
 from protocols.replication import raft, state_machine
 from protocols.replication.raft import RemoveServer
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/raft"
 
@@ -41,7 +42,6 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
                      Faults(timers=2), 452, id="changes of the group"),
     ],
 )  # fmt: skip
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(
     asks: list[Any], options: dict[str, Any], faults: Faults, states: int
 ) -> None:

@@ -4,10 +4,11 @@ import pytest
 
 from playground.catalog.scenario import load
 from playground.catalog.scenarios import find
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.state import cost
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/raft_joint"
 RUN = "run live 150"

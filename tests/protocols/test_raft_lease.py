@@ -10,12 +10,13 @@ from playground.catalog.scenario import load
 from playground.catalog.scenarios import find
 from playground.protocol import Instant
 from playground.protocol.logs import Confirm, Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule
 from playground.session.session import Session
 from playground.session.state import cost
 from protocols.replication import raft_lease
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/raft_lease"
 

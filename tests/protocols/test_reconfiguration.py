@@ -11,12 +11,13 @@ from hypothesis import strategies as st
 from playground.protocol import Input, Pid
 from playground.protocol.detector import Appoint
 from playground.protocol.logs import Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.verdicts import bugs
 from protocols.replication import reconfiguration
 from protocols.replication.reconfiguration import Acceptors
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/reconfiguration"
 
@@ -39,7 +40,6 @@ RIVALS = [LEADS, ("p2", Appoint("p2")), ("p2", Submit("A"))]
         ),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], options: dict[str, Any], states: int) -> None:
     setup = {"n": 2, **options}
     faults = Faults(timers=0)

@@ -131,7 +131,6 @@ words: Any = st.sampled_from([ATTACK, RETREAT])
 @pytest.mark.parametrize("name", REDUCTIONS[:-1])
 @settings(max_examples=4)
 @given(data=st.data(), liar=st.sampled_from(["p1", "p4"]))
-@pytest.mark.sampled
 def test_nothing_that_one_of_four_says_breaks_a_property(
     name: str, data: st.DataObject, liar: str
 ) -> None:

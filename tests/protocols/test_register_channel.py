@@ -6,10 +6,10 @@ import pytest
 
 from playground.catalog.catalog import load
 from playground.model_checker.faults import Faults
-from playground.search import search
 from playground.session.schedule import Odds
 from playground.session.simulate import Plan, simulate
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "registers/register_channel"
 FILE = load(NAME)

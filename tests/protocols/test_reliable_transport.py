@@ -9,9 +9,10 @@ import pytest
 from playground.protocol.transports import Arrived, Transmit
 from playground.session.session import Session
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search, simulate
+from playground.testing import BadInput, Faults, load, simulate
 from protocols.substrate import reliable_transport as rt
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "substrate/reliable_transport"
 ASKS = [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b")), ("p2", Transmit("p1", "c"))]
@@ -27,7 +28,6 @@ ASKS = [("p1", Transmit("p2", "a")), ("p1", Transmit("p2", "b")), ("p2", Transmi
         ),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(setup: dict[str, Any], faults: Faults, states: int) -> None:
     found = search(rt, faults=faults, setup=setup, asks=ASKS)
     found.check()

@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from playground.session.state import cost
-from playground.testing import Faults, load, search, simulate
+from playground.testing import Faults, load, simulate
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "timing/round_synchronizer"
 ROUNDS = load(NAME)

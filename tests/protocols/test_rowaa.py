@@ -18,6 +18,7 @@ from playground.session.state import cost
 from playground.session.verdicts import bugs
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, explore
+from tests.protocols.searches import verify
 
 NAME = "available/rowaa"
 ROWAA = load(NAME)
@@ -59,9 +60,7 @@ def test_as_long_as_nobody_loses_patience_it_is_regular(
     servers: int, lines: list[str], faults: Faults, worlds: int
 ) -> None:
     start = played(NAME, *lines, setup={"servers": servers}).world
-    report = explore(start, [ROWAA.property("regular")], faults)
-    assert report.complete and report.violation is None
-    assert report.worlds == worlds
+    verify(start, [ROWAA.property("regular")], faults, worlds)
 
 
 def test_impatience_alone_makes_a_read_miss_a_write() -> None:
@@ -77,9 +76,7 @@ def test_impatience_alone_makes_a_read_miss_a_write() -> None:
 def test_with_a_quorum_it_takes_more_than_impatience() -> None:
     start = played(NAME, WRITE, setup={"servers": 2, "quorum": True}).world
     impatient = Faults(timers=1, extra=(Ask("c2", Read()),))
-    report = explore(start, [ROWAA.property("regular")], impatient)
-    assert report.complete and report.violation is None
-    assert report.worlds == 5_300
+    verify(start, [ROWAA.property("regular")], impatient, 5_300)
 
 
 LATE_WRITE = [

@@ -12,13 +12,14 @@ from playground.core.perfect_detector import beliefs
 from playground.protocol import Input
 from playground.protocol.detector import Appoint
 from playground.protocol.services import Call
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from protocols.replication import state_machine
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "replication/state_machine"
 
@@ -38,7 +39,6 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
                      1723, id="two leaders"),
     ],
 )  # fmt: skip
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(
     asks: list[Any], options: dict[str, Any], faults: Faults, states: int
 ) -> None:

@@ -62,7 +62,6 @@ def test_without_its_bug_the_same_script_breaks_nothing(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", [n for n in NAMES if n not in BUGGY])
-@pytest.mark.sampled
 def test_any_other_lesson_breaks_nothing_inside_its_model(name: str) -> None:
     assert broken(played(name)) == set()
 

@@ -24,6 +24,7 @@ from playground.session.transitions import MessageAction
 from protocols.consensus.synod_ofcons import Aborted, Decide, Literal, Process, model, setup
 from tests.helpers import played
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/synod_ofcons")
 PROPERTIES = PROTOCOL.properties
@@ -106,8 +107,7 @@ def test_everybody_decides_the_same_in_every_order_of_messages(
 def test_two_proposers_of_two_agree_whatever_the_network_and_crashes_do(
     faults: Faults, worlds: int
 ) -> None:
-    report = explore(world(TWO, n=2), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(TWO, n=2), PROPERTIES, faults, worlds)
 
 
 @pytest.mark.parametrize(
@@ -140,8 +140,7 @@ def test_two_proposers_of_three_agree_and_every_propose_returns(
 def test_two_proposers_of_three_agree_beyond_the_model_of_the_lecture(
     options: dict[str, Any], faults: Faults, worlds: int
 ) -> None:
-    report = explore(world(TWO, Quiet, n=3, **options), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(TWO, Quiet, n=3, **options), PROPERTIES, faults, worlds)
 
 
 @pytest.mark.slow
@@ -149,8 +148,7 @@ def test_two_proposers_of_three_agree_beyond_the_model_of_the_lecture(
 def test_a_proposer_may_crash_anywhere_come_back_and_propose_again() -> None:
     again = Ask("p1", Propose("w1"))
     faults = Faults(crashes=1, recoveries=1, crash_points=6, extra=(again,))
-    report = explore(world(ONE, Quiet, n=3, skip_first_read=True), PROPERTIES, faults)
-    assert holds(report) and report.worlds == 112519
+    verify(world(ONE, Quiet, n=3, skip_first_read=True), PROPERTIES, faults, 112519)
 
 
 # ---- the lecture's form
@@ -161,8 +159,7 @@ def test_a_proposer_may_crash_anywhere_come_back_and_propose_again() -> None:
 )
 def test_the_literal_form_holds_inside_its_own_model(skip: bool, worlds: int) -> None:
     start = world(TWO, QuietLiteral, n=3, mode="literal", skip_first_read=skip)
-    report = explore(start, PROPERTIES)
-    assert holds(report) and report.worlds == worlds
+    verify(start, PROPERTIES, Faults(), worlds)
 
 
 @pytest.mark.slow

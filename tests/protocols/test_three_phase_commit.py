@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 
 from playground.session.state import cost
-from playground.testing import BadInput, Faults, load, search, simulate
+from playground.testing import BadInput, Faults, load, simulate
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "commit/three_phase_commit"
 COMMIT = load(NAME)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.state import cost
 from protocols.commit import tree_commit
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "commit/tree_commit"
 

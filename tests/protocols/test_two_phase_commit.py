@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
 from playground.core import Action, Ask, Crash, Deliver, World, begin, step
-from playground.protocol import Input, always
+from playground.protocol import Input, System, always, eventually
 from playground.protocol.commit import Begin, LocalAbort, Lock, PrepareNow, ReadOnly, Refuse
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
@@ -22,6 +22,7 @@ from playground.text.errors import BadInput
 from protocols.commit.two_phase_commit import Coordinator, Decision, Participant
 from tests.helpers import played, session
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 TPC = load("commit/two_phase_commit")
 SAFETY = [p for p in TPC.properties if p.kind != "eventually"]
@@ -142,20 +143,25 @@ SLOW = [
 ]
 
 
+@eventually(lasting=False)
+def some_commit(system: System) -> bool:
+    return any(p.state == "committed" for p in system.all(Participant))
+
+
+@eventually(lasting=False)
+def some_abort(system: System) -> bool:
+    return any(p.state == "aborted" for p in system.all(Participant))
+
+
 def holds_everywhere(instance: Instance) -> None:
     start = asked(instance.asks, **instance.setup)
-    report = explore(start, TPC.properties, instance.faults)
-    assert report.violation is None
-    assert report.complete
-    assert "decided" in report.reached
-    assert {"committed", "aborted"} <= {state for ends in outcomes(report) for state in ends} or (
-        not instance.faults.timers and not instance.faults.crashes
-    )
-    assert report.worlds == instance.worlds
+    properties = [*TPC.properties, some_commit, some_abort]
+    reached = verify(start, properties, instance.faults, instance.worlds)
+    assert {"decided", "some_commit"} <= reached
+    assert "some_abort" in reached or not (instance.faults.timers or instance.faults.crashes)
 
 
 @pytest.mark.parametrize("instance", FAST)
-@pytest.mark.sampled
 def test_every_run_is_safe(instance: Instance) -> None:
     holds_everywhere(instance)
 

@@ -3,9 +3,10 @@
 import pytest
 
 from playground.protocol.services import OBJECTS, Call, understood
-from playground.testing import Faults, load, search, simulate
+from playground.testing import Faults, load, simulate
 from protocols.consensus.universal_construction import EXAMPLES
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "consensus/universal_construction"
 FILE = load(NAME)

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from playground.protocol import Input
 from playground.protocol.logs import Submit
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.state import cost
 from playground.session.verdicts import bugs
@@ -18,6 +18,7 @@ from playground.text.errors import BadInput
 from protocols.replication import viewstamped_replication as vr
 from protocols.replication.viewstamped_replication import Replica
 from tests.helpers import played, session
+from tests.protocols.searches import search
 
 NAME = "replication/viewstamped_replication"
 
@@ -34,7 +35,6 @@ A: tuple[str, Input] = ("p1", Submit("A"))
         pytest.param([A, ("p1", Submit("B"))], Faults(timers=0), 1413, id="two commands"),
     ],
 )
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(asks: list[Any], faults: Faults, states: int) -> None:
     found = search(vr, None, faults, asks=asks)
     found.check()
