@@ -50,7 +50,7 @@ def test_no_run_breaks_a_property(asks: list[Any], n: int, faults: Faults, state
 def test_no_run_of_three_servers_breaks_a_property_if_one_crashes() -> None:
     found = search(multi_paxos, None, CRASH, asks=RIVALS)
     found.check()
-    assert found.states == 27_339
+    assert found.states == 29_216
 
 
 @pytest.mark.parametrize("n", [1, 2, 3, 4, 5, 7])

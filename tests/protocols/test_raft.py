@@ -34,7 +34,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
         pytest.param([A], {}, Faults(timers=1), 2834, id="one leader"),
         pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 7_937, id="two terms and a crash"),
         pytest.param([A], {"n": 2, "prevote": True}, Faults(timers=2), 914, id="pre-vote"),
-        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 9582,
+        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 11_034,
                      id="pre-vote and a crash", marks=pytest.mark.slow),
         pytest.param([("p1", Confirm(1)), ("p2", Submit("A"))], {"n": 2}, Faults(timers=2), 2406,
                      id="a read"),
@@ -54,7 +54,7 @@ def test_no_run_breaks_a_property(
 def test_no_run_of_three_servers_breaks_a_property_if_one_crashes() -> None:
     found = search(raft, None, CRASH, asks=[A])
     found.check()
-    assert found.states == 31_839
+    assert found.states == 32_739
 
 
 def test_a_service_that_reads_without_writing_is_linearizable() -> None:
