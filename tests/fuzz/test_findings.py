@@ -31,7 +31,6 @@ def echo(folder, right, wrong):
         ("raft", {"bug": "any_log_wins"}, "ElectionTimeout"),
     ],
 )
-@pytest.mark.sampled
 def test_a_safety_bug_is_found_shrunk_and_replayable(name, setup, needs):
     found = fuzz(load(name), 50_000, setup=setup).violation
     assert found.kind == "safety" and found.minimal and len(found.trace) < 25

@@ -20,18 +20,17 @@ from playground.model_checker.walks.walk import walk
 from playground.search import Bounds, Faults
 from tests.helpers import session
 
-ONE_OF_EACH_MODEL = (
+ALWAYS_TESTED = (
     "raft", "flood_set", "sm", "lease_service", "primary_backup", "buffers", "ben_or",
-    "shared_registers", "token_mutex",
+    "shared_registers", "token_mutex", "paxos", "pbft", "two_phase_commit", "dynamo", "om",
 )  # fmt: skip
+"""The core protocols, and one for each kind of model."""
 
 
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(
-            name, marks=() if name.split("/")[1] in ONE_OF_EACH_MODEL else pytest.mark.slow
-        )
+        pytest.param(name, marks=() if name.split("/")[1] in ALWAYS_TESTED else pytest.mark.slow)
         for name in names()
     ],
 )

@@ -129,7 +129,7 @@ def test_a_search_finds_the_tosses_that_lead_to_a_goal() -> None:
 
 
 def test_coins_do_not_cause_a_livelock() -> None:
-    assert livelock(started(100), FILE.property("decided"), Bounds(seconds=0.3)) is None
+    assert livelock(started(100), FILE.property("decided"), Bounds(), walks=10) is None
     unlucky = played(BEN_OR, *DIFFERENT, "deliver Proposal *", "choose p1 Coin side=1")
     unlucky.say("choose p2 Coin side=0")
     assert unlucky.verdicts()["decided"] == "open"

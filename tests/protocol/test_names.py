@@ -48,6 +48,7 @@ def test_every_offered_command_can_be_executed(names: tuple[str, ...]) -> None:
     here = run.state.step
     begun = chain.from_iterable(templates(run, f"{verb} ") for verb in FAULTS)
     offered = [line for line, _ in possible(run) if line.split()[0] not in SEARCHES]
+    assert offered
     for line in [*offered, *begun]:
         run.say(line)
         run.say(f"goto {here}")

@@ -104,14 +104,14 @@ def test_no_pattern_of_crashes_breaks_what_the_rule_promises(rule: str, n: int, 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("rule", "given_up"), [("uniform", set()), ("nonuniform", {"agreement"})])
-@pytest.mark.slow
-def test_nor_do_two_crashes_among_four(rule: str, given_up: set[str]) -> None:
-    runs = [ended(inputs, 2, rule=rule) for inputs in inputs_of(4)]
+def test_two_crashes_among_four_break_only_what_is_given_up(rule: str, given_up: set[str]) -> None:
+    """Any process may crash, so one input for each number of Bs stands for its permutations."""
+    runs = [ended(inputs, 2, rule=rule) for inputs in ("AAAA", "ABAA", "BABA", "BBBA", "BBBB")]
     assert set().union(*map(broken, runs)) == given_up
 
 
 @pytest.mark.parametrize(("rule", "given_up"), [("uniform", set()), ("nonuniform", {"agreement"})])
-def test_nor_do_two_crashes_among_four_of_whom_one_wants_less(
+def test_two_crashes_among_four_with_one_low_input_break_only_what_is_given_up(
     rule: str, given_up: set[str]
 ) -> None:
     assert broken(ended("ABBB", 2, rule=rule)) == given_up

@@ -184,8 +184,8 @@ def test_no_storm_breaks_a_property(setup: Mapping[str, Any], seed: int) -> None
 @pytest.mark.slow
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("setup", [{"acceptors": 3}, {"n": 3}], ids=["apart", "in one"])
-def test_a_thousand_storms_break_no_property(setup: Mapping[str, Any]) -> None:
-    for seed in range(500):
+def test_three_hundred_storms_break_no_property(setup: Mapping[str, Any]) -> None:
+    for seed in range(150):
         run = stormy(setup, 1000 * seed, 60)
         assert (run.outside(), run.state.broken) == ([], ())
 

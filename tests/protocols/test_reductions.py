@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
-from playground.core import Corrupt, Edit, Tick, World
+from playground.core import Corrupt, Deliver, Edit, Tick, World
 from playground.protocol.byzantine import ATTACK, RETREAT
 from playground.search.find import find_violation
 from playground.search.inputs import asks
@@ -83,9 +83,14 @@ def ends(name: str, liar: str, instance: str = "") -> set[World]:
     asked = started(protocol, protocol.workload(protocol.setup()))
     worlds = {done(asked, Corrupt(liar))}
     for _ in range(4):
-        begun = [done(world, Tick()) for world in worlds]
+        begun = [with_loyal_messages_delivered(done(world, Tick()), liar) for world in worlds]
         worlds = {delivered(lie) for world in begun for lie in retold(world, liar, instance)}
     return worlds
+
+
+def with_loyal_messages_delivered(world: World, liar: str) -> World:
+    """Deliver these once for all lies, because the order within a round makes no difference."""
+    return done(world, *(Deliver(e) for e in world.network if e.src != liar))
 
 
 def retold(world: World, liar: str, instance: str) -> Iterator[World]:

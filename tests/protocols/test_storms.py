@@ -25,7 +25,7 @@ from playground.session.verdicts import bugs
 from playground.text.errors import BadInput
 from tests.helpers import session
 
-RUNS, STEPS = 20, 150
+RUNS, STEPS = 8, 150
 VERBS: tuple[Verb, ...] = ("deliver", "drop", "duplicate")
 
 
@@ -102,8 +102,8 @@ class Storm:
         return MessageAction(verb, flight.key)
 
 
-def storms(name: str, setup: dict[str, Any]) -> Iterator[Session]:
-    for seed in range(RUNS):
+def storms(name: str, setup: dict[str, Any], seeds: range) -> Iterator[Session]:
+    for seed in seeds:
         run = session(name, setup)
         for ask in run.protocol.workload(run.nodes):
             run.history.do(client(*ask))
@@ -114,13 +114,17 @@ def storms(name: str, setup: dict[str, Any]) -> Iterator[Session]:
 
 
 def test_a_storm_finds_a_bug_that_takes_a_crash_in_the_middle_of_a_step() -> None:
-    runs = storms("commit/two_phase_commit", {"bug": "vote_before_log", "participants": 1})
+    runs = storms(
+        "commit/two_phase_commit", {"bug": "vote_before_log", "participants": 1}, range(20)
+    )
     assert any(bugs(run.state, run.properties) for run in runs)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", names())
 def test_no_storm_breaks_a_property_with_any_option(name: str) -> None:
-    for setup in (each for each in options(name) if accepted(name, each)):
-        for run in storms(name, setup):
+    setups = [each for each in options(name) if accepted(name, each)]
+    assert {} in setups
+    for i, setup in enumerate(setups):  # most code is shared, so each set-up takes other seeds
+        for run in storms(name, setup, range(RUNS * i, RUNS * (i + 1))):
             assert bugs(run.state, run.properties) == [], (setup, script(run))

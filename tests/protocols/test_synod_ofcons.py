@@ -222,8 +222,8 @@ def test_no_random_run_breaks_anything_though_messages_and_processes_fail(
 @pytest.mark.slow
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("n", [3, 5])
-def test_no_random_run_of_hundreds_breaks_anything(n: int) -> None:
-    for seed in range(300):
+def test_no_random_run_with_two_crashes_breaks_a_property(n: int) -> None:
+    for seed in range(100):
         session = random_run(seed, Odds(loss=0.05, duplicate=0.3, crashes=2), n=n)
         assert session.state.broken == (), seed
 

@@ -5,7 +5,7 @@ import pytest
 from playground.catalog.catalog import load, names
 from playground.core import Envelope, Forge
 from playground.formats.export.playback_json import event
-from playground.search import Faults, search
+from playground.search import Bounds, Faults, search
 from playground.search.find import find_violation
 from playground.search.inputs import asks
 from playground.search.options import SearchOptions
@@ -94,7 +94,8 @@ def test_a_search_agrees_with_play_and_goes_beyond_the_listed_forgeries(how):
 
 def test_the_library_and_the_fuzzer_agree_with_play():
     protocol = load(FRAGILE)
-    assert search(protocol.module, faults=Faults(forgeries=1)).violation.property.name == "named"
+    found = search(protocol.module, faults=Faults(forgeries=1), bounds=Bounds())
+    assert found.violation.property.name == "named"
     fuzz(protocol, properties=["atomic"], steps=1000).check()
     with pytest.raises(AssertionError, match="named"):
         fuzz(protocol, steps=3000).check()

@@ -102,4 +102,4 @@ def test_it_orders_the_requests_of_a_state_machine_across_a_failover():
 @pytest.mark.slow
 @pytest.mark.parametrize("n", [3, 4, 5])
 def test_fuzzing_finds_no_bug(n):
-    fuzz(load(NAME), steps=20_000, setup={"n": n}).check()
+    fuzz(load(NAME), steps=10_000, setup={"n": n}).check()

@@ -44,10 +44,10 @@ def test_it_comes_to_the_same_as_the_command(line: str) -> None:
 
 def test_stopped_it_is_the_same_run_of_fewer_steps() -> None:
     session, run, told = begun("seed 7 random 100000")
-    for _ in range(3):
-        run.go_on(0.005)
+    while run.done < 50:
+        run.go_on(0.0001)
     run.stop()
-    assert told == [f"seed 7 random {run.done}"] and 0 < session.state.step == run.done < 100_000
+    assert told == [f"seed 7 random {run.done}"] and session.state.step == run.done < 100_000
     whole = Session(load("detectors/heartbeat"))
     whole.say(told[0])
     assert session.state == whole.state
@@ -131,8 +131,9 @@ def test_what_is_looked_for_is_found_in_parts_or_given_up() -> None:
         return LongTask("until", 5_000, looking(session, "p1.seq == 40"))
 
     whole, given_up = begun(), begun()
-    given_up.go_on(0.001)
-    assert (0 < given_up.done < 5_000, given_up.over) == (True, False)
+    while not given_up.done:
+        given_up.go_on(0.0001)
+    assert (given_up.done < 5_000, given_up.over) == (True, False)
     given_up.stop()
     assert (given_up.over, given_up.result) == (True, None)
     while not whole.over:

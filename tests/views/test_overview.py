@@ -36,6 +36,7 @@ def session() -> Session:
 def test_a_row_counts_its_steps_correctly(session: Session) -> None:
     step_log, overview = StepLog(session), Overview(session)
     pids = session.world.rules.pids
+    assert len(overview) == session.state.step > 10
     for first in range(1, len(overview) + 1, 10):
         last = min(first + 9, len(overview))
         events = [step_log[n].event for n in range(first, last + 1)]
@@ -53,6 +54,7 @@ def test_crashes_and_partitions_match_the_steps_on_any_branch(
     session.say("crash a3")
     session.say("cut p1>a2")
     step_log, overview = StepLog(session), Overview(session)
+    assert len(overview) == session.state.step == 10
     for n in range(1, len(overview) + 1):
         span = overview.span(n, n)
         assert (span.down, span.cut[1]) == (

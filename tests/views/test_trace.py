@@ -3,6 +3,7 @@
 import pytest
 
 from playground.catalog.catalog import load
+from playground.session.history import RECENT
 from playground.session.session import Session
 from playground.text.styled_text import plain
 from playground.views.diagram import StepLog
@@ -103,7 +104,7 @@ def test_a_step_far_back_in_a_long_run_is_traced_as_it_was_then():
     raft = Session(load("raft"))
     raft.say("run fifo 5")
     then = past(raft, 5)
-    raft.say("run fifo 300")
+    raft.say(f"run live {RECENT}")  # so that the early states leave the cache
     assert raft.history.at_hand(4) is None and past(raft, 5) == then != []
 
 

@@ -334,19 +334,20 @@ def is_witness_of_a_long_one(order: History, obj: Sequential[Any]) -> None:
 @pytest.mark.parametrize("processes", [5, 50])
 def test_one_changed_answer_among_2000_operations_is_found(processes: int) -> None:
     ops = simulated(KeyValue(), kv_calls(10), operations=2000, processes=processes, seed=1)
-    assert linearizable(ops, KeyValue(), 10).holds
-    assert linearizable(broken(ops, 1, "get"), KeyValue(), 10).holds is False
+    assert linearizable(ops, KeyValue()).holds
+    assert linearizable(broken(ops, 1, "get"), KeyValue()).holds is False
 
 
-def test_twenty_processes_on_one_key_are_checked_in_time() -> None:
+def test_twenty_processes_on_one_key_are_tractable() -> None:
+    """Without pruning, the check would take exponential time and never end."""
     ops = simulated(KeyValue(), kv_calls(1), operations=1000, processes=20, seed=1)
-    assert linearizable(ops, KeyValue(), 10).holds
-    assert linearizable(broken(ops, 1, "get"), KeyValue(), 10).holds is False
+    assert linearizable(ops, KeyValue()).holds
+    assert linearizable(broken(ops, 1, "get"), KeyValue()).holds is False
 
 
 def test_twenty_thousand_operations_do_not_overflow_the_stack() -> None:
     ops = simulated(Register(), register_calls(), operations=20_000, processes=3, seed=1)
-    assert linearizable(ops, Register(), 30).holds
+    assert linearizable(ops, Register()).holds
 
 
 def test_a_prefix_that_may_not_be_the_shortest_is_flagged() -> None:

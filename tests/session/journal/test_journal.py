@@ -36,6 +36,7 @@ def test_a_journal_that_is_gone_is_closed(tmp_path: Path) -> None:
     one.say(LINES[0])
     book.path.unlink()
     book.close()
+    assert not book.writing
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="there are no such locks")
@@ -175,6 +176,7 @@ def test_a_deleted_journal_still_closes(tmp_path: Path) -> None:
     one.say(LINES[0])
     book.path.unlink()
     book.close()
+    assert not book.writing
     assert not book.path.exists()
 
 

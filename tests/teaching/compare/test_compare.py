@@ -268,7 +268,7 @@ protocol = "detectors/heartbeat"
 words = { seed = "8" }
 
 [[step]]
-do = ["step", "seed $seed random 2000", "step"]
+do = ["step", "seed $seed random 600", "step"]
 """
 
 
@@ -276,11 +276,11 @@ def test_a_stopped_turn_ends_at_the_same_step_in_all_lanes(tmp_path: Path) -> No
     two = opened(tmp_path, TWO)
     turning = two.begin()
     while turning.done < 500:
-        turning.go_on(0.001)
+        turning.go_on(0.0001)
     turning.stop()
     row = two.finish(turning)
     [steps] = {session.state.step for session in two.sessions.values()}
-    assert 200 < steps < 2001 and two.done == 0
+    assert 200 < steps < 601 and two.done == 0
     assert (
         two.lines("8") == ["step", f"seed 8 random {steps - 1}"] and row.say == two.lines("8")[-1]
     )
@@ -296,12 +296,12 @@ def test_a_turn_in_slices_equals_a_turn_at_once(tmp_path: Path) -> None:
     turning = parts.begin()
     while not turning.over:
         turning.go_on(0.001)
-    assert turning.done == turning.total == 2 * 2002
+    assert turning.done == turning.total == 2 * 602
     assert parts.finish(turning) == whole.next() and parts.done == whole.done == 1
     for name, session in parts.sessions.items():
         assert session.state == whole.sessions[name].state
         own = parts.copy(name)
-        assert own.state == session.state and own.ends() == session.ends() == [1, 2001, 2002]
+        assert own.state == session.state and own.ends() == session.ends() == [1, 601, 602]
 
 
 def test_a_run_that_fails_in_one_lane_leaves_that_lane_unchanged(tmp_path: Path) -> None:
@@ -312,4 +312,4 @@ def test_a_run_that_fails_in_one_lane_leaves_that_lane_unchanged(tmp_path: Path)
     row = two.next()
     assert "ZeroDivisionError" in row.views["7"].refused[0]
     assert two.sessions["7"].state.step == 1 and two.lines("7") == ["ask a Start"]
-    assert two.sessions["8"].state.step == 2001
+    assert two.sessions["8"].state.step == 601

@@ -3,23 +3,27 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
 from playground.catalog.catalog import load, names
 from playground.protocol import Model
-from playground.views.explain.page import EventPage, model_sentences, page
+from playground.views.explain.page import EventPage, ProtocolPage, model_sentences, page
 from playground.views.explain.page_text import markdown
 
-PAXOS = page(load("consensus/paxos"))
+
+@cache
+def paxos() -> ProtocolPage:
+    return page(load("consensus/paxos"))
 
 
 def kind(name: str) -> EventPage:
-    return next(k for k in PAXOS.events if k.name == name)
+    return next(k for k in paxos().events if k.name == name)
 
 
 def test_messages_stand_in_the_order_of_the_file_with_label_fields_and_roles() -> None:
-    messages = [k for k in PAXOS.events if k.what == "message"]
+    messages = [k for k in paxos().events if k.what == "message"]
     assert [k.label for k in messages] == ["1a", "1b", "1bN", "2a", "2b", "2bN", "3"]
     assert kind("Prepare").fields == {"n": "(an integer, a node)"}
     assert (kind("Prepare").sent_by, kind("Prepare").handled_by) == (["Proposer"], ["Acceptor"])
@@ -27,7 +31,7 @@ def test_messages_stand_in_the_order_of_the_file_with_label_fields_and_roles() -
 
 
 def test_roles_show_their_fields_and_the_code_of_their_handlers() -> None:
-    acceptor = next(r for r in PAXOS.roles if r.name == "Acceptor")
+    acceptor = next(r for r in paxos().roles if r.name == "Acceptor")
     memory = {f.name: f.kind for f in acceptor.fields}
     assert memory["promised"] == "stable"
     assert memory["learned"] == "volatile"
@@ -37,23 +41,22 @@ def test_roles_show_their_fields_and_the_code_of_their_handlers() -> None:
 
 
 def test_costs_are_measured_for_sizes_and_options_that_matter() -> None:
-    costs = {c.setup: c.messages for c in PAXOS.costs}
+    costs = {c.setup: c.messages for c in paxos().costs}
     assert costs["by default"] == 15
     assert costs["acceptors=4"] == 20 and costs["acceptors=5"] == 25
     assert "proposers=3" not in costs
 
 
 def test_bugs_and_scenarios_are_reported() -> None:
-    assert "no_log_round" in {b["name"] for b in PAXOS.bugs}
-    assert PAXOS.scenarios["consensus/px_duel"] == "Dueling leaders"
+    assert "no_log_round" in {b["name"] for b in paxos().bugs}
+    assert paxos().scenarios["consensus/px_duel"] == "Dueling leaders"
 
 
 def test_the_page_says_how_far_the_protocol_was_searched() -> None:
     command = "playground search consensus/paxos --crashes 1"
-    assert PAXOS.searched is not None and PAXOS.searched["search"].startswith(command)
-    assert "## Searched\n\nThis search explores" in markdown(PAXOS) and f"`{command}" in markdown(
-        PAXOS
-    )
+    assert paxos().searched is not None and paxos().searched["search"].startswith(command)
+    text = markdown(paxos())
+    assert "## Searched\n\nThis search explores" in text and f"`{command}" in text
 
 
 def test_byzantine_strategies_are_listed_where_they_exist() -> None:
@@ -63,7 +66,7 @@ def test_byzantine_strategies_are_listed_where_they_exist() -> None:
         ("turncoat", "Lieutenant"),
     ]
     assert "- **turncoat**, a Lieutenant: The lieutenant relays the opposite" in markdown(found)
-    assert "## Traitors" not in markdown(PAXOS)
+    assert "## Traitors" not in markdown(paxos())
 
 
 def test_showpieces_are_listed_with_the_assumptions_they_violate() -> None:
@@ -75,9 +78,9 @@ def test_showpieces_are_listed_with_the_assumptions_they_violate() -> None:
 
 def test_a_property_reports_what_it_needs_beyond_the_usual() -> None:
     """OM's properties need synchrony, whereas an acceptor's hold even with forgeries."""
-    om, paxos = markdown(page(load("om"))), markdown(PAXOS)
+    om, of_paxos = markdown(page(load("om"))), markdown(paxos())
     assert "It also needs crash bound, crash-stop, reliable links, synchrony." in om
-    assert "It needs only byzantine bound, stable memory." in paxos
+    assert "It needs only byzantine bound, stable memory." in of_paxos
 
 
 def test_a_property_that_the_model_does_not_promise_is_marked() -> None:
@@ -138,5 +141,5 @@ def test_a_model_is_reported_in_sentences(model: Model, sentence: str) -> None:
 def test_emphasis_is_kept_and_other_asterisks_are_escaped(
     written: str, printed: str | None
 ) -> None:
-    text = markdown(replace(PAXOS, doc=f"Title\n\n{written}"))
+    text = markdown(replace(paxos(), doc=f"Title\n\n{written}"))
     assert f"\n\n{printed or written}\n\n" in text
