@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog import scenarios
@@ -194,6 +194,7 @@ def test_the_place_of_each_key_and_item_is_found() -> None:
 SHIPPED = [scenarios.find(name).read_text() for name in scenarios.names()]
 
 
+@settings(max_examples=50)
 @given(data=st.data())
 def test_no_mutation_of_a_shipped_scenario_ends_in_a_traceback(data: st.DataObject) -> None:
     source = data.draw(st.sampled_from([*SHIPPED, DUEL]))

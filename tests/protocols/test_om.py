@@ -189,7 +189,7 @@ def test_nothing_that_a_traitor_says_breaks_a_property(data: st.DataObject) -> N
 
 @settings(max_examples=8, deadline=None)
 @given(st.data())
-def test_nor_does_what_two_say_among_seven(data: st.DataObject) -> None:
+def test_two_traitors_among_seven_break_no_property(data: st.DataObject) -> None:
     run = session("synchronous/om", {"n": 7, "m": 2})
     run.history.do(Ask("c", Command(data.draw(st.sampled_from(VALUES)))))
     traitors = data.draw(st.permutations(run.world.rules.pids))[:2]

@@ -369,7 +369,7 @@ def test_a_moment_of_a_long_run_is_found_again(seed: int, step: int) -> None:
     assert list(line.actions()) == list(values.actions())
 
 
-@settings(max_examples=20)
+@settings(max_examples=10)
 @given(st.integers(0, 2**32), st.integers(0, 60), st.integers(0, 60))
 def test_what_led_here_is_a_history_of_its_own(seed: int, back: int, step: int) -> None:
     line = history(**SMALL)

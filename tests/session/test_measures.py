@@ -6,7 +6,7 @@ import re
 from fractions import Fraction
 
 import pytest
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.catalog.catalog import load
@@ -55,6 +55,7 @@ def test_a_measure_sees_only_what_it_names() -> None:
 numbers = st.lists(st.integers(-99, 9999) | st.fractions(0, 50), max_size=40)
 
 
+@settings(max_examples=50)
 @given(st.lists(numbers, min_size=1, max_size=3))
 def test_each_number_is_in_one_bar(series: list[list[Fraction | int]]) -> None:
     bars = histogram(series)

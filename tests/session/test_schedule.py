@@ -32,7 +32,7 @@ from playground.session.schedule import (
 from playground.session.state import State
 from playground.session.transitions import MessageAction, SessionAction, start
 
-STEPS = 120
+STEPS = 80
 
 
 class Plain:

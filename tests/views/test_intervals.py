@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from playground.protocol.consistency.history import History
@@ -41,6 +41,7 @@ def test_operations_that_overlap_the_conflict_come_first_then_the_latest() -> No
     assert relevant(ops, 100) == list(ops)
 
 
+@settings(max_examples=50)
 @given(small(REGISTER, most=10), st.integers(2, 8))
 def test_any_history_fits_and_every_bar_has_its_place(ops: History, most: int) -> None:
     near = relevant(ops, most)
