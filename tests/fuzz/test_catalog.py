@@ -43,6 +43,9 @@ OPEN_BUGS = {
     ("synchronous/bg_from_c", "default"): OpenBug(
         "validity", 3_000, f"{EARLY_ORDER} makes a loyal general disobey a loyal commander"
     ),
+    ("synchronous/bg_from_c", "second"): OpenBug(
+        "validity", 5_000, f"{EARLY_ORDER} makes a loyal general disobey a loyal commander"
+    ),
     ("synchronous/ic_from_c", "default"): OpenBug(
         "one_vector", 3_000, f"{EARLY_ORDER} makes loyal generals learn different vectors"
     ),

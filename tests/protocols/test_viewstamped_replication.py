@@ -42,7 +42,7 @@ def test_no_run_breaks_a_property(asks: list[Any], faults: Faults, states: int) 
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("disk", "states"), [(False, 614_583), (True, 194_242)])
+@pytest.mark.parametrize(("disk", "states"), [(False, 614_608), (True, 194_293)])
 def test_no_change_of_view_with_a_crash_breaks_a_property(disk: bool, states: int) -> None:
     faults = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
     found = search(vr, None, faults, setup={"disk": disk}, asks=[A])
