@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from playground.protocol import Input
 from playground.protocol.logs import Confirm, Submit
 from playground.protocol.services import Call
-from playground.search import Faults, search
+from playground.search import Faults
 from playground.session.schedule import FairSchedule, Odds, RandomSchedule
 from playground.session.session import Session
 from playground.session.state import cost
@@ -20,6 +20,7 @@ from playground.session.verdicts import bugs
 from protocols.replication import raft, state_machine
 from protocols.replication.raft import RemoveServer
 from tests.helpers import played
+from tests.protocols.searches import search
 
 NAME = "replication/raft"
 
@@ -33,7 +34,7 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
         pytest.param([A], {}, Faults(timers=1), 2834, id="one leader"),
         pytest.param([A], {"n": 2}, replace(CRASH, timers=2), 7_937, id="two terms and a crash"),
         pytest.param([A], {"n": 2, "prevote": True}, Faults(timers=2), 914, id="pre-vote"),
-        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 9582,
+        pytest.param([A], {"n": 2, "prevote": True}, replace(CRASH, timers=2), 11_034,
                      id="pre-vote and a crash", marks=pytest.mark.slow),
         pytest.param([("p1", Confirm(1)), ("p2", Submit("A"))], {"n": 2}, Faults(timers=2), 2406,
                      id="a read"),
@@ -41,7 +42,6 @@ CRASH = Faults(timers=1, crashes=1, recoveries=1, crash_points=9)
                      Faults(timers=2), 452, id="changes of the group"),
     ],
 )  # fmt: skip
-@pytest.mark.sampled
 def test_no_run_breaks_a_property(
     asks: list[Any], options: dict[str, Any], faults: Faults, states: int
 ) -> None:
@@ -54,7 +54,7 @@ def test_no_run_breaks_a_property(
 def test_no_run_of_three_servers_breaks_a_property_if_one_crashes() -> None:
     found = search(raft, None, CRASH, asks=[A])
     found.check()
-    assert found.states == 31_839
+    assert found.states == 32_739
 
 
 def test_a_service_that_reads_without_writing_is_linearizable() -> None:

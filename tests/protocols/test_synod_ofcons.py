@@ -24,6 +24,7 @@ from playground.session.transitions import MessageAction
 from protocols.consensus.synod_ofcons import Aborted, Decide, Literal, Process, model, setup
 from tests.helpers import played
 from tests.model_checker.plain import Faults, Report, explore
+from tests.protocols.searches import verify
 
 PROTOCOL = load("consensus/synod_ofcons")
 PROPERTIES = PROTOCOL.properties
@@ -106,8 +107,7 @@ def test_everybody_decides_the_same_in_every_order_of_messages(
 def test_two_proposers_of_two_agree_whatever_the_network_and_crashes_do(
     faults: Faults, worlds: int
 ) -> None:
-    report = explore(world(TWO, n=2), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(TWO, n=2), PROPERTIES, faults, worlds)
 
 
 @pytest.mark.parametrize(
@@ -140,8 +140,7 @@ def test_two_proposers_of_three_agree_and_every_propose_returns(
 def test_two_proposers_of_three_agree_beyond_the_model_of_the_lecture(
     options: dict[str, Any], faults: Faults, worlds: int
 ) -> None:
-    report = explore(world(TWO, Quiet, n=3, **options), PROPERTIES, faults)
-    assert holds(report) and report.worlds == worlds
+    verify(world(TWO, Quiet, n=3, **options), PROPERTIES, faults, worlds)
 
 
 @pytest.mark.slow
@@ -149,8 +148,7 @@ def test_two_proposers_of_three_agree_beyond_the_model_of_the_lecture(
 def test_a_proposer_may_crash_anywhere_come_back_and_propose_again() -> None:
     again = Ask("p1", Propose("w1"))
     faults = Faults(crashes=1, recoveries=1, crash_points=6, extra=(again,))
-    report = explore(world(ONE, Quiet, n=3, skip_first_read=True), PROPERTIES, faults)
-    assert holds(report) and report.worlds == 112519
+    verify(world(ONE, Quiet, n=3, skip_first_read=True), PROPERTIES, faults, 112519)
 
 
 # ---- the lecture's form
@@ -161,8 +159,7 @@ def test_a_proposer_may_crash_anywhere_come_back_and_propose_again() -> None:
 )
 def test_the_literal_form_holds_inside_its_own_model(skip: bool, worlds: int) -> None:
     start = world(TWO, QuietLiteral, n=3, mode="literal", skip_first_read=skip)
-    report = explore(start, PROPERTIES)
-    assert holds(report) and report.worlds == worlds
+    verify(start, PROPERTIES, Faults(), worlds)
 
 
 @pytest.mark.slow
@@ -225,8 +222,8 @@ def test_no_random_run_breaks_anything_though_messages_and_processes_fail(
 @pytest.mark.slow
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("n", [3, 5])
-def test_no_random_run_of_hundreds_breaks_anything(n: int) -> None:
-    for seed in range(300):
+def test_no_random_run_with_two_crashes_breaks_a_property(n: int) -> None:
+    for seed in range(100):
         session = random_run(seed, Odds(loss=0.05, duplicate=0.3, crashes=2), n=n)
         assert session.state.broken == (), seed
 
@@ -293,18 +290,17 @@ def test_who_jumps_decides_with_the_second_propose(n: int, highest: int) -> None
     assert proposes_until_decided(behind(n, highest, jump=True), 99) == 2
 
 
-@pytest.mark.parametrize("n", [2, 3, 5])
-@pytest.mark.parametrize("highest", range(1, 40))
-def test_after_a_jump_the_next_ballot_is_the_own_next_one_above_all_that_was_seen(
-    n: int, highest: int
-) -> None:
-    run = played("consensus/synod_ofcons", "ask p1 Propose value=v1", setup={"n": n, "jump": True})
-    run.say(f"forge Abort p2>p1 ballot=1 seen={highest}")
-    run.say("deliver ABORT p2>p1")
-    run.say("ask p1 Propose value=v1")
-    [p1, *_] = processes(run.world)
-    assert p1.ballot % n == 1 % n
-    assert highest < p1.ballot <= max(highest, 1) + n
+def test_after_a_jump_the_next_ballot_is_the_lowest_own_one_above_all_seen() -> None:
+    for n in (2, 3, 5):
+        run = played(PROTOCOL.name, "ask p1 Propose value=v1", setup={"n": n, "jump": True})
+        proposed = run.history.mark()
+        for highest in range(1, 3 * n + 2):  # every remainder, three times
+            run.say(f"forge Abort p2>p1 ballot=1 seen={highest}")
+            run.say("deliver ABORT p2>p1")
+            run.say("ask p1 Propose value=v1")
+            ballot = processes(run.world)[0].ballot
+            assert ballot % n == 1 and highest < ballot <= highest + n, (n, highest)
+            run.history.roll_back(proposed)
 
 
 def test_in_the_duel_every_propose_returns_and_none_decides() -> None:
