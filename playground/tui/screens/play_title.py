@@ -34,20 +34,34 @@ def title_ends(
 
     If space is short, the model's summary is omitted first and the current faults last.
     """
+    left = line((f" {visible(title)}", "strong"))
+    right = _fit_status(session, searching, running, columns, length(left))
+    name = session.protocol.name
+    named = line(*left, (f" · {visible(name)}" if name != title else "", "dim"))
+    return named if length(named) + 2 + length(right) <= columns else left, right
+
+
+def _fit_status(
+    session: Session, searching: str, running: str, columns: int, title_width: int
+) -> Line:
+    """Return the most detailed status that fits beside the title, or else the briefest one."""
     world, step, tip = session.world, session.state.step, session.history.branch.tip
     broken = len(session.outside())
     verdict: Cell = ("assumptions hold", "dim")
     if broken:
         verdict = f"{broken} assumption{'s' * (broken > 1)} broken", "warn"
     place = f"step {step} of {tip} " if tip > step else f"step {step} "
-    left = line((f" {visible(title)}", "strong"))
-    models = () if searching else (assumptions(world), " · ".join(spent(world)))
-    for faults, model in product(fault_summaries(world), (*models, "")):
+
+    def build_status(faults: str, model: str) -> Line:
         parts = (searching, "now"), (model, "dim"), (faults, "bad"), verdict, (running, "now")
-        right = line(*(cell for part in parts if part[0] for cell in (part, (" · ", "dim"))), place)
-        kept = length(left) if model else min(length(left), MIN_TITLE)
-        if kept + 1 + length(right) <= columns:
-            break
-    name = session.protocol.name
-    named = line(*left, (f" · {visible(name)}" if name != title else "", "dim"))
-    return named if length(named) + 2 + length(right) <= columns else left, right
+        return line(*(cell for part in parts if part[0] for cell in (part, (" · ", "dim"))), place)
+
+    summaries = fault_summaries(world)
+    models = () if searching else (assumptions(world), " · ".join(spent(world)))
+    for faults, model in product(summaries, (*models, "")):
+        status = build_status(faults, model)
+        # The title is shortened for the faults, but not for the model.
+        reserved = title_width if model else min(title_width, MIN_TITLE)
+        if reserved + 1 + length(status) <= columns:
+            return status
+    return build_status(summaries[-1], "")
