@@ -21,6 +21,7 @@ from playground.tui import host
 from playground.tui.base_app import BaseApp
 from playground.tui.keys.actions import MENU, key_of
 from playground.tui.lazy import later
+from playground.tui.textual_internals import make_replaceable
 from playground.tui.widgets.lines import LOOKS
 
 if TYPE_CHECKING:
@@ -119,7 +120,7 @@ class Playground(BaseApp):
         """Return the first screen. An empty default screen below it would slow down startup."""
         screen = self._first()
         self.stylesheet.read_all(screen.css_path)
-        screen._push_result_callback(screen, None)  # or it could never be replaced
+        make_replaceable(screen)
         return screen
 
     def _first(self) -> Screen[None]:

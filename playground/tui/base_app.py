@@ -18,7 +18,6 @@ from typing import Any
 from platformdirs import user_log_path
 from textual.app import App, SystemCommand
 from textual.screen import Screen
-from textual.widget import AwaitMount
 
 from playground.config import Config
 from playground.text.styled_text import visible
@@ -27,6 +26,7 @@ from playground.tui.keys.keymap import keymap
 from playground.tui.lazy import load
 from playground.tui.notices import Notices
 from playground.tui.signals import on_termination
+from playground.tui.textual_internals import apply_ansi_theme, unhandled_exception
 from playground.tui.themes import themes, wanted
 from playground.tui.typed_ahead import TypedAhead
 
@@ -59,7 +59,7 @@ class BaseApp(TypedAhead, Notices):
         dark = self.current_theme.dark
         classes = {f"-theme-{theme}": True, "-dark-mode": dark, "-light-mode": not dark}
         self.update_classes(classes, update=False)
-        self._refresh_truecolor_filter(self.ansi_theme)
+        apply_ansi_theme(self)
 
     def on_mount(self) -> None:
         on_termination(self.exit)  # restores the terminal
@@ -67,14 +67,18 @@ class BaseApp(TypedAhead, Notices):
         gc.set_threshold(YOUNG)
         self.set_timer(SETTLING, partial(self._settle, load()))
 
-    def _get_screen(self, screen: Screen[Any] | str) -> tuple[Screen[Any], AwaitMount]:
-        """Load a screen's style sheet before it is mounted.
+    def get_screen(self, screen: Any, screen_class: Any = None) -> Any:
+        """Load a screen's style sheet when Textual looks the screen up, before it is mounted.
 
         Textual loads it afterwards.  From Python 3.12 on its tasks start eagerly, so the widgets
         that are mounted by then would stay unstyled.
         """
-        self._load_screen_css(self.get_screen(screen))
-        return super()._get_screen(screen)
+        found = super().get_screen(screen, screen_class)
+        if unread := [path for path in found.css_path if not self.stylesheet.has_source(str(path))]:
+            self.stylesheet.read_all(unread)
+            self.stylesheet.reparse()
+            self.stylesheet.update(self)
+        return found
 
     def on_unmount(self) -> None:
         warnings.showwarning = self._print_warning
@@ -122,13 +126,12 @@ class BaseApp(TypedAhead, Notices):
     @property
     def broken(self) -> bool:
         """Whether an exception ended the app."""
-        return self._exception is not None
+        return unhandled_exception(self) is not None
 
-    def _fatal_error(self) -> None:
-        """Write a crash report to a file instead of printing a traceback with locals."""
-        if self.crash is None and self._exception is not None:
-            self.crash = report(self._exception)
-        self._close_messages_no_wait()
+    def report_crash(self, error: Exception) -> None:
+        """Write a crash report to a file."""
+        if self.crash is None:
+            self.crash = report(error)
 
 
 def report(error: BaseException) -> Path | None:

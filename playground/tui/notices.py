@@ -5,14 +5,15 @@ from __future__ import annotations
 from time import monotonic
 from typing import Any
 
-from textual.app import App
 from textual.notifications import Notification
+
+from playground.tui.textual_internals import HookedApp
 
 MOMENT = 0.02
 """The time in seconds that Textual needs to remove a notification."""
 
 
-class Notices(App[int]):
+class Notices(HookedApp):
     def __init__(self) -> None:
         super().__init__()
         self._noticed: dict[str, float] = {}  # when each notification expires
@@ -31,9 +32,8 @@ class Notices(App[int]):
         super().notify(message, timeout=timeout, **how)
         self.set_timer(gone + MOMENT, self._redraw)
 
-    def _unnotify(self, notification: Notification, refresh: bool = True) -> None:
+    def notification_removed(self, notification: Notification) -> None:
         """Forget a dismissed or expired notification, so that it can be shown again."""
-        super()._unnotify(notification, refresh)
         self._noticed.pop(notification.message, None)
         self.set_timer(MOMENT, self._redraw)
 

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from textual.app import App
 from textual.screen import ModalScreen
 from textual.timer import Timer
 
@@ -15,6 +14,7 @@ from playground.session.waiting import Remedy, why_idle
 from playground.text import commands as c
 from playground.tui.gestures.part import Part
 from playground.tui.keys.actions import key_of
+from playground.tui.textual_internals import count_unsent_writes
 
 if TYPE_CHECKING:
     from playground.tui.screens.play import Play
@@ -40,13 +40,6 @@ WAITING = 3
 
 _ACTIONS: dict[Remedy, str] = {"run live 100": "run", "release": "hold"}
 """The id of the action for each suggested command, where the two names differ."""
-
-
-def unsent(app: App[Any]) -> int:
-    """Return the number of writes waiting for the terminal. Textual has no public API for this."""
-    writer = getattr(app._driver, "_writer_thread", None)
-    waiting = getattr(writer, "_queue", None)
-    return waiting.qsize() if waiting is not None else 0
 
 
 class AutoRun(Part):
@@ -133,7 +126,8 @@ class AutoRun(Part):
         pause.
         """
         app = self.play.app
-        if not self.moving or unsent(app) > WAITING or isinstance(app.screen, ModalScreen):
+        backed_up = count_unsent_writes(app) > WAITING
+        if not self.moving or backed_up or isinstance(app.screen, ModalScreen):
             return
         steps, action = max(1, SPEEDS[self._speed] // FRAMES), self._next()
         self._ahead = max(0, self._ahead - steps)

@@ -252,17 +252,10 @@ class Lines(Scrolling):
         tag = "focus" if self.has_focus else "frame"
         return ("│" if self.RULED else "▎" if self.has_focus else " "), tag
 
-    def _size_updated(
-        self, size: Size, virtual_size: Size, container_size: Size, layout: bool = True
-    ) -> bool:
-        """Detect a resize or reappearance. Textual calls this at every layout, but may omit the
-        corresponding events if it has looked up a widget's position in between.
-        """
-        before = self.outer_size
-        updated = super()._size_updated(size, virtual_size, container_size, layout)
-        if self.is_mounted and (self.hidden or self.outer_size != before):
+    def laid_out(self, resized: bool) -> None:
+        """Detect a resize or reappearance."""
+        if self.is_mounted and (self.hidden or resized):
             self._appear()
-        return updated
 
     def on_show(self) -> None:
         if self.hidden:  # it was not mounted yet when it got its place

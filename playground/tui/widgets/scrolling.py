@@ -9,7 +9,8 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 from textual.reactive import reactive
-from textual.scroll_view import ScrollView
+
+from playground.tui.textual_internals import HookedScrollView
 
 FAR = 1_000_000_000
 
@@ -17,7 +18,7 @@ TWICE = 1.0
 """The maximum interval in seconds between the clicks of a double click."""
 
 
-class Scrolling(ScrollView, can_focus=True):
+class Scrolling(HookedScrollView, can_focus=True):
     """Scrolls within the current frame. Textual's own scrolling would cost a second frame."""
 
     BINDINGS: ClassVar[list[BindingType]] = [

@@ -8,6 +8,7 @@ from textual.geometry import NULL_OFFSET, NULL_SPACING, Region, Size
 from textual.layout import ArrangeResult, Layout, WidgetPlacement
 from textual.widget import Widget
 
+from playground.tui.textual_internals import forget_arrangement
 from playground.tui.widgets.backdrop import Backdrop
 
 
@@ -42,5 +43,5 @@ class Tiles(Backdrop):
         self._fixed.regions = regions
         for child in self.children:
             child.display = child.id in regions
-        self._clear_arrangement_cache()
+        forget_arrangement(self)
         self.refresh(layout=True)

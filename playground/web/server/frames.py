@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from functools import partial
 
 from playground.config import Config
 from playground.tui.app import Playground
 from playground.tui.screens.audience import Audience
+from playground.tui.textual_internals import render_rows, unhandled_exception
 from playground.web.visitor.app import STYLES
 from playground.web.visitor.driver import PageDriver
 from playground.web.visitor.page import Page
@@ -27,19 +29,19 @@ class FrameApp(Playground):
         self._page = page
         self._due = False
 
-    def _display(self, *_: object) -> None:
-        if not self._due and self._loop is not None:
+    def post_display_hook(self) -> None:
+        if not self._due:
             self._due = True
-            self._loop.call_later(SETTLE, self.call_later, self._send_frame)
+            asyncio.get_running_loop().call_later(SETTLE, self.call_later, self._send_frame)
 
     def _send_frame(self) -> None:
         self._due = False
-        strips = self.screen._compositor.render_strips()
+        strips = render_rows(self.screen)
         self._page.send("frame", [strip.render(self.console) for strip in strips])
 
 
 async def show_lecture(page: Page, config: Config) -> None:
     app = FrameApp(page, config)
     await app.run_async()
-    if app._exception is not None:
-        raise app._exception
+    if (error := unhandled_exception(app)) is not None:
+        raise error

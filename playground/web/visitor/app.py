@@ -19,6 +19,7 @@ from playground.text.styled_text import visible
 from playground.tui import host as hosts
 from playground.tui.app import Playground
 from playground.tui.lazy import later
+from playground.tui.textual_internals import unhandled_exception
 from playground.web import links
 from playground.web.links import Link
 from playground.web.visitor.driver import FromPage, PageDriver
@@ -162,5 +163,5 @@ async def visit(page: Page, host: VisitorHost, config: Config) -> None:
     confine_to(Path.cwd())
     app = VisitorApp(page, host, config)
     await app.run_async()
-    if app._exception is not None:
-        raise app._exception
+    if (error := unhandled_exception(app)) is not None:
+        raise error

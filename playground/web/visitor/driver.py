@@ -8,12 +8,12 @@ from pathlib import Path
 from typing import Any, BinaryIO, TextIO
 
 from textual import events
-from textual._xterm_parser import XTermParser
 from textual.app import App
 from textual.driver import Driver
 from textual.geometry import Size
 from textual.message import Message
 
+from playground.tui.textual_internals import create_input_parser, set_terminal_size
 from playground.web.visitor.page import Page
 
 SET_UP = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?1000h\x1b[?1003h\x1b[?1006h\x1b[?2004h"
@@ -39,7 +39,8 @@ class PageDriver(Driver):
     def __init__(self, page: Page, app: App[Any], **options: Any) -> None:
         super().__init__(app, **options)
         self._page = page
-        self._parser = XTermParser()
+        self._post = app.post_message
+        self._parser = create_input_parser()
         self._written: list[str] = []
         self._listening: asyncio.Task[None] | None = None
 
@@ -66,7 +67,7 @@ class PageDriver(Driver):
 
     def send_message(self, message: Message) -> None:
         """Textual's own version expects to be called from another thread."""
-        self._app.post_message(message)
+        self._post(message)
 
     def deliver_binary(
         self, binary: BinaryIO | TextIO, *, delivery_key: str, save_path: Path, **how: Any
@@ -95,7 +96,8 @@ class PageDriver(Driver):
         elif data:  # the parser takes "" for the end of its input
             self._process(self._parser.feed(data))
             if "\x1b" in data:
-                self._loop.call_later(INCOMPLETE, lambda: self._process(self._parser.tick()))
+                loop = asyncio.get_running_loop()
+                loop.call_later(INCOMPLETE, lambda: self._process(self._parser.tick()))
 
     def _process(self, messages: Iterable[Message]) -> None:
         for message in messages:
@@ -103,5 +105,5 @@ class PageDriver(Driver):
 
     def _resize(self, width: int, height: int) -> None:
         size = Size(max(2, min(width, MAX_SIZE.width)), max(2, min(height, MAX_SIZE.height)))
-        self._size = size.width, size.height  # the app takes its size from here
+        set_terminal_size(self, size)
         self.process_message(events.Resize(size, size))
