@@ -9,16 +9,9 @@ import pytest
 
 from docs.generate import moving
 from docs.generate.pictures import LIMIT, PICTURES, Picture, rows, screenshot
-from tests.tui.idle import be_patient, paint_on_demand
+from tests.tui.conftest import no_valence, quick_apps  # noqa: F401
 
 each_picture = pytest.mark.parametrize("picture", PICTURES, ids=lambda picture: picture.name)
-
-
-@pytest.fixture(autouse=True)
-def quick_keys(monkeypatch: pytest.MonkeyPatch) -> None:
-    be_patient(monkeypatch)
-    paint_on_demand(monkeypatch)
-    monkeypatch.setattr("playground.tui.gestures.valence.IDLE", 3600)
 
 
 def keys(picture: list[str]) -> str:

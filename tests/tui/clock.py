@@ -1,15 +1,23 @@
-"""Waits for an app under test to become idle."""
+"""Simulated time for apps under test, so that no result depends on the speed of the machine."""
 
 from __future__ import annotations
 
 import asyncio
-from time import monotonic, process_time
+from collections.abc import Callable
+from selectors import DefaultSelector
+from time import monotonic
 from typing import Any
 
 import pytest
 import textual.app
 import textual.pilot
-from textual._compositor import Compositor
+from textual.notifications import Notification
+from textual.pilot import Pilot
+
+from playground.session import long_run
+from playground.session.long_run import LongTask
+from playground.tui import notices
+from playground.tui.dialogs import long_run_screen
 
 SOON = 0.06
 """Timers due within this many seconds, such as those for drawing, are waited for."""
@@ -19,59 +27,94 @@ MOST = 5
 
 
 class Clock:
-    """The time of the event loop and of Textual's timers.  It jumps where a test would sleep."""
+    """A clock that moves only when it is advanced."""
 
     def __init__(self) -> None:
-        self.skipped = 0.0
+        self.now = 0.0
 
     def __call__(self) -> float:
-        return monotonic() + self.skipped
+        return self.now
 
 
 clock = Clock()
+"""The time of the event loop and of Textual's timers.
+
+It runs while the loop waits, and jumps where a pilot would sleep. Computing takes no time on it,
+except for the steps of long tasks.
+"""
 
 
-async def idle(min_sleep: float = 0, max_sleep: float = 1.0) -> None:
-    """Wait until the event loop is idle, for at most `max_sleep` seconds of CPU time.
+def simulate_time(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Put the event loop on `clock`, and make pilots wait after each key until the app is idle."""
+    clock.now = monotonic()
+    monkeypatch.setattr(asyncio.BaseEventLoop, "time", clock)
+    monkeypatch.setattr(DefaultSelector, "select", _select_on_the_clock)
+    monkeypatch.setattr("textual._time.get_time", clock)
+    monkeypatch.setattr(notices, "monotonic", clock)
+    # A notification then expires only through the timer of its toast.
+    monkeypatch.setattr(Notification, "time_left", property(lambda notice: notice.timeout))
+    for module in (textual.app, textual.pilot):
+        monkeypatch.setattr(module, "wait_for_idle", idle)
+    monkeypatch.setattr(Pilot, "_wait_for_screen", _wait_for_busy_widgets)
+
+
+def simulate_work(monkeypatch: pytest.MonkeyPatch, seconds: float) -> None:
+    """Let each step of a long task take `seconds` on `clock`."""
+
+    def advance(task: LongTask[Any], part: Callable[[], int]) -> None:
+        before = task.done
+        _advance(task, part)
+        clock.now += seconds * max(task.done - before, 1)
+
+    monkeypatch.setattr(LongTask, "_advance", advance)
+    monkeypatch.setattr(long_run, "PART", 0)  # each part of a run has the fewest steps
+    monkeypatch.setattr(long_run, "perf_counter", clock)
+    for name in ("perf_counter", "thread_time"):
+        monkeypatch.setattr(long_run_screen, name, clock)
+
+
+async def idle(*_: float) -> None:
+    """Wait until the event loop is idle.
 
     Replaces Textual's function, which measures CPU use: on a busy machine it mistakes a descheduled
     process for an idle one, and on an idle machine it sleeps needlessly.
     """
-    loop = asyncio.get_running_loop()
-    ready = vars(loop)["_ready"]  # the pending callbacks
-    begun, waited = process_time(), 0
-    while process_time() - begun < max_sleep:
-        await asyncio.sleep(0)  # let the other ready tasks run
-        if ready:
-            continue
-        pause = _next_timer(loop)
-        if pause > SOON or waited == MOST:
+    await _run_ready_tasks()
+    for _timer in range(MOST):
+        if (pause := _next_timer(asyncio.get_running_loop())) > SOON:
             break
-        clock.skipped += pause
-        waited += 1
+        clock.now += pause
+        await _run_ready_tasks()
 
 
-def be_patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make pilots wait after each key until the app is idle, however busy the machine is."""
-    for module in (textual.app, textual.pilot):
-        monkeypatch.setattr(module, "wait_for_idle", idle)
-    monkeypatch.setattr(asyncio.BaseEventLoop, "time", clock)
-    monkeypatch.setattr("textual._time.get_time", clock)
+_advance = LongTask._advance
+_select = DefaultSelector.select
+_wait_for_screen = Pilot._wait_for_screen
 
 
-def paint_on_demand(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Skip drawing frames; the screen is rendered only when a test reads it."""
-    monkeypatch.setattr(Compositor, "render_update", _forget)
+def _select_on_the_clock(selector: DefaultSelector, timeout: float | None = None) -> Any:
+    begun = monotonic()
+    events = _select(selector, timeout)
+    waited = monotonic() - begun
+    clock.now += waited if timeout is None else min(waited, timeout)
+    return events
 
 
-def _forget(compositor: Compositor, full: bool = False, **how: Any) -> Any:
-    if full:  # a screenshot
-        return _render(compositor, full, **how)
-    compositor._dirty_regions.clear()
-    return None
+async def _wait_for_busy_widgets(pilot: Pilot[Any], timeout: float = 150) -> bool:
+    """Skip Textual's costly round of messages to all widgets if each is waiting for a message."""
+    await _run_ready_tasks()
+    app = pilot.app
+    widgets = app.screen.walk_children(with_self=True) if app.screen_stack else []
+    if all(each._message_queue.ready_event._waiters for each in (app, *widgets)):
+        return True
+    return await _wait_for_screen(pilot, timeout)
 
 
-_render = Compositor.render_update
+async def _run_ready_tasks() -> None:
+    ready = vars(asyncio.get_running_loop())["_ready"]
+    await asyncio.sleep(0)
+    while ready:
+        await asyncio.sleep(0)
 
 
 def _next_timer(loop: Any) -> float:

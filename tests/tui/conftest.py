@@ -3,20 +3,22 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
 
 import pytest
-from textual.css.model import RuleSet
-from textual.css.stylesheet import Stylesheet
 
 from playground.tui.dialogs import long_run_screen
 from playground.tui.gestures import valence as deciding
-from tests.tui.idle import be_patient, paint_on_demand
+from tests.tui.clock import simulate_time, simulate_work
+from tests.tui.shortcuts import paint_on_demand, share_start_up
 
 
 @pytest.fixture(autouse=True)
-def patient_pilots(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
-    be_patient(monkeypatch)
+def quick_apps(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Run apps in simulated time, in which a run of 800 steps needs a progress dialog."""
+    simulate_time(monkeypatch)
+    short = "short_parts" in request.fixturenames
+    simulate_work(monkeypatch, long_run_screen.SHORT / (40 if short else 800))
+    share_start_up(monkeypatch)
     if "every_frame" not in request.fixturenames:
         paint_on_demand(monkeypatch)
 
@@ -26,30 +28,9 @@ def every_frame() -> None:
     """Draw every frame, as a terminal would."""
 
 
-_parsed: dict[object, list[RuleSet]] = {}
-
-
-@pytest.fixture(autouse=True)
-def parsed_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Share parsed style sheets between apps, and byte code between child processes."""
-    parse = Stylesheet._parse_rules
-
-    def remembered(sheet: Stylesheet, *source: Any, **how: Any) -> list[RuleSet]:
-        key = source, *how.items(), *sheet._variables.items()
-        if key not in _parsed:
-            _parsed[key] = parse(sheet, *source, **how)
-        return _parsed[key]
-
-    monkeypatch.setattr(Stylesheet, "_parse_rules", remembered)
-    monkeypatch.delenv("PYTHONDONTWRITEBYTECODE", raising=False)
-
-
 @pytest.fixture
-def short_parts(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make even short tasks show a progress dialog, and run them in small slices."""
-    monkeypatch.setattr(long_run_screen, "SHORT", 0.05)
-    monkeypatch.setattr(long_run_screen, "PART", 0.02)
-    monkeypatch.setattr(long_run_screen, "PAUSE", 0.002)
+def short_parts() -> None:
+    """Show a progress dialog after only 40 steps of a task, and make its slices as much smaller."""
 
 
 @pytest.fixture

@@ -26,6 +26,9 @@ P = ParamSpec("P")
 
 DUEL = "consensus/px_duel"
 
+PATIENCE = 150
+"""The seconds after which a wait counts as a hang."""
+
 
 def on_screen(test: Callable[P, Awaitable[None]]) -> Callable[P, None]:
     """Run an async test in its own event loop."""
@@ -94,12 +97,13 @@ class Driver:
         await self.type(line)
         await self.press("enter")
 
-    async def until(self, so: Callable[[], object], seconds: float = 150) -> None:
+    async def until(self, so: Callable[[], object]) -> None:
         """Wait for a condition, such as a result from another process."""
-        end = monotonic() + seconds
+        end, pause = monotonic() + PATIENCE, 0.02
         while not so():
             assert monotonic() < end, self.text()
-            await asyncio.sleep(0.02)
+            await asyncio.sleep(pause)
+            pause = min(1.3 * pause, 0.2)  # a condition may render the screen
         await self.pilot.pause()
 
     def text(self) -> str:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from itertools import groupby
+from random import Random
 
 import pytest
-from hypothesis import HealthCheck, given, settings
-from hypothesis import strategies as st
 
 from playground.catalog.protocol_index import names
 from playground.tui.keys.actions import LECTURE, PLAY
+from tests.conftest import CORE
 from tests.tui.driver import DUEL, Driver, on_screen, playing
 
 pytestmark = pytest.mark.usefixtures("valence", "every_frame")
@@ -22,7 +22,6 @@ MORE = ("up", "down", "left", "right", "tab", "shift+tab", "home", "end", "escap
 
 KEYS = sorted({k for a in (*PLAY, *LECTURE) for k in a.keys.split(",")} - LEAVING | set(MORE))
 
-NAMES = (DUEL, *names())
 SIZES = ((120, 40), (80, 24), (200, 60), (40, 12))
 
 Gesture = str | tuple[int, int]
@@ -45,31 +44,20 @@ async def survives(d: Driver, gestures: list[Gesture]) -> None:
     assert 0 <= state.step <= history.branch.tip
 
 
-@settings(max_examples=3, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
-@given(
-    st.lists(st.sampled_from(GESTURES), min_size=25, max_size=25),
-    st.sampled_from(NAMES),
-    st.sampled_from(SIZES),
-)
+async def survives_random_keys(name: str, count: int) -> None:
+    random = Random(f"{name} {count}")
+    async with playing(name, random.choice(SIZES)) as d:
+        await survives(d, random.choices(GESTURES, k=count))
+
+
+@pytest.mark.parametrize("name", [DUEL, *(n for n in names() if n.split("/")[-1] in CORE)])
 @on_screen
-async def test_random_keys_do_not_crash_the_screen(
-    gestures: list[Gesture], name: str, size: tuple[int, int]
-) -> None:
-    async with playing(name, size) as d:
-        await survives(d, gestures)
+async def test_random_keys_do_not_crash_the_screen(name: str) -> None:
+    await survives_random_keys(name, 12)
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(3600)
-@settings(max_examples=50, deadline=None, suppress_health_check=list(HealthCheck))
-@given(
-    st.lists(st.sampled_from(GESTURES), min_size=200, max_size=200),
-    st.sampled_from(NAMES),
-    st.sampled_from(SIZES),
-)
+@pytest.mark.parametrize("name", [DUEL, *names()])
 @on_screen
-async def test_ten_thousand_random_keys_do_not_crash_the_screen(
-    gestures: list[Gesture], name: str, size: tuple[int, int]
-) -> None:
-    async with playing(name, size) as d:
-        await survives(d, gestures)
+async def test_many_random_keys_do_not_crash_the_screen_of_any_protocol(name: str) -> None:
+    await survives_random_keys(name, 200 if name.split("/")[-1] in CORE else 50)

@@ -23,7 +23,7 @@ async def lecture(name: str = DUEL, until: int = 0) -> AsyncIterator[tuple[Drive
         starting(Playground(first=Audience), SIZE) as follower,
     ):
         await lecturer.press("L")
-        await follower.until(lambda: follower.where == "WatchedLecture", 30)
+        await follower.until(lambda: follower.where == "WatchedLecture")
         yield lecturer, follower
 
 
@@ -31,16 +31,16 @@ async def lecture(name: str = DUEL, until: int = 0) -> AsyncIterator[tuple[Drive
 async def test_followers_see_votes_and_a_blank_screen_but_never_the_notes() -> None:
     async with lecture(until=3) as (lecturer, follower):
         await lecturer.press("H", "3", "3")
-        await follower.until(lambda: "▇▇ 2" in follower.text(), 30)
+        await follower.until(lambda: "▇▇ 2" in follower.text())
         assert "notes" in lecturer.text() and "notes" not in follower.text()
         await lecturer.press("b")
-        await follower.until(lambda: not follower.text().strip(), 30)
+        await follower.until(lambda: not follower.text().strip())
         await lecturer.press("b", "space")
-        await follower.until(lambda: "✓  either" in follower.text(), 30)
+        await follower.until(lambda: "✓  either" in follower.text())
         await lecturer.press("escape", "x")
-        await follower.until(lambda: "drop m7" in follower.text(), 30)
+        await follower.until(lambda: "drop m7" in follower.text())
         await lecturer.press("m")
-        await follower.until(lambda: "The lecture is paused." in follower.text(), 30)
+        await follower.until(lambda: "The lecture is paused." in follower.text())
 
 
 @on_screen
@@ -48,7 +48,7 @@ async def test_followers_keep_up_with_a_run_without_a_script_and_with_undo() -> 
     async with lecture("paxos") as (lecturer, follower):
         for command in ("run fifo 5", "crash a1", "undo 3", "crash a2"):
             await lecturer.command(command)
-        await follower.until(lambda: "crash a2" in follower.text(), 30)
+        await follower.until(lambda: "crash a2" in follower.text())
         assert follower.app.screen.opened.session.world == lecturer.session.world
 
 

@@ -147,6 +147,7 @@ async def test_an_opened_lane_can_be_resumed() -> None:
     assert journal.resume(path).session.world == world
 
 
+@pytest.mark.usefixtures("short_parts")
 @on_screen
 async def test_esc_stops_a_long_run_at_the_same_step_in_all_lanes() -> None:
     async with starting(beside("three_generals")) as d:

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import os
-import select
 import signal
 import sys
 from pathlib import Path
-from time import sleep
+from time import monotonic, sleep
 
 import pexpect
 import pytest
 
 from playground.session.journal import journal
 from playground.session.journal.last_session import left
+from tests.tui.driver import PATIENCE
 
 RUN = """
 import sys
@@ -34,16 +34,36 @@ Play.sync = sync
 """
 
 GONE = """
+import os, threading
 from textual.drivers._writer_thread import WriterThread
-def some(self):
-    for _ in range(50):
-        self._file.write(self._queue.get())
-        self._file.flush()
-WriterThread.run = some
+def write(self, text, write=WriterThread.write):
+    if "step 3 " in text:
+        os.write(1, b"blocked")
+        threading.Event().wait()
+    write(self, text)
+WriterThread.write = write
 from playground.tui import signals
 signals.GRACE = 0.2
 """
-"""Ends the writer thread, as happens when the terminal is closed."""
+"""Blocks the event loop at the third step, as the full queue of a closed terminal does."""
+
+PATIENT = """
+from playground.tui import signals
+signals.GRACE = 150
+"""
+"""Leaves a busy machine the time to exit cleanly."""
+
+TICKING = """
+from itertools import count
+from pathlib import Path
+from playground.tui.gestures.auto_run import AutoRun
+def tick(self, tick=AutoRun._tick, ticks=count()):
+    tick(self)
+    if next(ticks) == 60:
+        Path("ticked").touch()
+AutoRun._tick = tick
+"""
+"""Creates a file when a live run has had 60 occasions to draw a frame."""
 
 
 def start(
@@ -59,7 +79,12 @@ def start(
     known = {name: value for name, value in os.environ.items() if name not in SIZE}
     env = known | {"PYTHONPATH": root, "TERM": "xterm-256color"}
     child = pexpect.spawn(
-        sys.executable, ["-c", script], env=env, dimensions=(40, 120), encoding="utf-8", timeout=60
+        sys.executable,
+        ["-c", script],
+        env=env,
+        dimensions=(40, 120),
+        encoding="utf-8",
+        timeout=PATIENCE,
     )
     return child
 
@@ -73,7 +98,7 @@ def ended(child: pexpect.spawn[str]) -> tuple[str, int | None]:
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_a_signal_restores_the_terminal(number: signal.Signals) -> None:
-    child = start()
+    child = start(before=PATIENT)
     child.expect_exact("narration")
     child.kill(number)
     printed, status = ended(child)
@@ -87,20 +112,12 @@ def test_a_signal_ends_an_app_that_is_blocked_on_a_closed_terminal(
 ) -> None:
     child = start("detectors/heartbeat", before=GONE)
     child.expect_exact(" help")
-    child.send("s" * 200)
-    read(child, quiet=1)
+    child.send("sss")
+    child.expect_exact("blocked")
     child.kill(number)
     assert ended(child)[1] == 128 + number
     found = left()
-    assert found is not None and found.steps > 30
-
-
-def test_q_leaves_with_status_0() -> None:
-    child = start()
-    child.expect_exact("narration")
-    child.send("q")
-    printed, status = ended(child)
-    assert OFF in printed and status == 0
+    assert found is not None and found.steps == 3
 
 
 def test_frames_are_drawn_and_texts_copied_in_tmux_after_a_login_without_utf_8(
@@ -134,7 +151,7 @@ def test_an_internal_error_writes_a_crash_report_and_prints_one_line(home: Path)
     assert "RuntimeError: boom [red]" in file.read_text(encoding="utf-8")
 
 
-def test_kill_9_loses_nothing_and_the_run_can_be_resumed() -> None:
+def test_a_run_is_resumed_after_kill_9_and_q_then_exits_with_status_0() -> None:
     child = start()
     child.expect_exact("narration")
     child.send(" ")
@@ -149,30 +166,25 @@ def test_kill_9_loses_nothing_and_the_run_can_be_resumed() -> None:
     again = start(None, resume=True)
     again.expect_exact("drop m7")
     again.send("q")
-    assert ended(again)[1] == 0
+    printed, status = ended(again)
+    assert OFF in printed and status == 0
     playback = journal.resume(found.path).playback
     assert playback is not None and playback.done == 1
 
 
-def read(child: pexpect.spawn[str], quiet: float = 0.5) -> int:
-    """Return the number of bytes printed before `quiet` seconds of silence."""
-    count = 0
-    while select.select([child.child_fd], [], [], quiet)[0]:
-        count += len(os.read(child.child_fd, 1 << 16))
-    return count
-
-
 @pytest.mark.slow
-def test_no_frames_queue_for_a_terminal_that_does_not_take_them() -> None:
-    child = start("detectors/heartbeat")
+def test_no_frames_queue_for_a_terminal_that_does_not_take_them(home: Path) -> None:
+    child = start("detectors/heartbeat", before=TICKING)
     child.expect_exact(" help")
-    read(child)
     child.send("+" * 8 + "r")  # 200 steps in a second
-    sleep(3)
-    child.send("r")
-    assert 10_000 < read(child) < 130_000  # of which the system keeps 64 kB
-    child.send("q")
-    assert ended(child)[1] == 0
+    deadline = monotonic() + PATIENCE
+    while not (home / "ticked").exists():
+        assert monotonic() < deadline, "the run is blocked"
+        sleep(0.05)
+    child.send("rq")
+    printed, status = ended(child)
+    assert 10_000 < len(printed.encode()) < 130_000  # of which the system keeps 64 kB
+    assert status == 0
 
 
 @pytest.mark.parametrize(("until", "part"), [(2, "3 of 8"), (99, "8 of 8")])

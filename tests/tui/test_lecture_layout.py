@@ -10,9 +10,14 @@ from tests.tui.driver import on_screen, playing, starting
 SIZES = [(100, 30), (120, 40)]
 
 
-def heights(screen):
+def measure(screen):
     panes = screen.query("#large-picture, #nodes, #events, #narration")
-    return {pane.id: pane.styles.height.value if pane.display else 0 for pane in panes}
+    heights = {pane.id: pane.styles.height.value if pane.display else 0 for pane in panes}
+    return heights | {
+        "total": sum(heights.values()) + 1 + screen.query_one("#verdicts").count(),
+        "narrated": screen.query_one("#narration").count(),
+        "withheld": screen.narrator.withheld,
+    }
 
 
 async def sweep(name, size):
@@ -21,18 +26,19 @@ async def sweep(name, size):
         screen = d.app.screen
         for _ in d.play.opened.playback.play():
             screen.sync(0)
-            large, narration = heights(screen), screen.query_one("#narration")
-            assert narration.count() <= large["narration"] and not screen.narrator.withheld
+            # Each step toggles once, so the steps begin in large and in plain letters in turn.
+            layouts = {screen._large: measure(screen)}
             screen.action_large()
-            plain = heights(screen)
-            screen.action_large()
+            layouts[screen._large] = measure(screen)
+            large, plain = layouts[True], layouts[False]
+            assert large["narrated"] <= large["narration"] and not large["withheld"]
             assert (
                 (large["large-picture"], large["nodes"])
                 == (plain["large-picture"], plain["nodes"])
                 != (0, 0)
             )
             assert large["events"] >= min(plain["events"], EVENTS) > 0
-            assert sum(large.values()) + 1 + screen.query_one("#verdicts").count() == size[1]
+            assert large["total"] == size[1]
 
 
 @pytest.mark.parametrize("size", SIZES)

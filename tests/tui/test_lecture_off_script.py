@@ -29,7 +29,7 @@ def paste(d, text):
 async def test_a_command_typed_at_once_fires_no_keys_and_b_returns_to_the_open_question():
     async with playing(size=SIZE, until=3) as d:
         type_at_once(d, "L:deliver Accept p1>*\n")
-        await d.until(lambda: DIVERGED in d.text(), 20)
+        await d.until(lambda: DIVERGED in d.text())
         assert d.step == 11 and QUESTION not in d.text() and "m10" in d.text()
         await d.press("space")
         assert "4 of 11" in d.text() and DIVERGED in d.text()
@@ -48,7 +48,7 @@ async def test_keys_act_on_the_message_that_the_audience_sees():
         await d.press("u", "u", "u")
         assert QUESTION in d.text()
         paste(d, "drop m7\n:drop m8\n")
-        await d.until(lambda: d.step == 10, 20)
+        await d.until(lambda: d.step == 10)
         await d.press("escape")
         assert d.where == "Play" and d.highlighted == "m9"
 
@@ -62,7 +62,7 @@ async def test_a_blank_screen_hides_no_fault_and_no_command():
         await d.command("drop m7")
         await d.press("b")
         paste(d, "drop m8")
-        await d.until(lambda: ":drop m8" in d.text(), 20)
+        await d.until(lambda: ":drop m8" in d.text())
         await d.press("enter")
         assert d.log()[-2:] == ["drop m7", "drop m8"]
 
@@ -92,11 +92,11 @@ async def test_a_comparison_leaves_its_script_in_all_lanes():
         await d.press("L")
         before = d.text()
         type_at_once(d, "cp1\n")
-        await d.until(lambda: DIVERGED in d.text(), 20)
+        await d.until(lambda: DIVERGED in d.text())
         assert all("p1" in each.world.down for each in lanes.sessions.values())
         assert d.text().count("in flight") == len(lanes.sessions)
         paste(d, "step\nstep")
-        await d.until(lambda: "step · step" in d.text(), 20)
+        await d.until(lambda: "step · step" in d.text())
         await d.press("u")
         assert "in all lanes: crash p1" in d.text()
         await d.press("space", "B")
@@ -108,11 +108,11 @@ async def test_commands_in_a_course_fire_no_keys():
     async with starting(contents(courses.find("cap")), SIZE) as d:
         await d.press("L", "space")
         type_at_once(d, ":drop m1\n")
-        await d.until(lambda: "no run for commands" in d.notices(), 20)
+        await d.until(lambda: "no run for commands" in d.notices())
         await d.press("escape")
         assert d.where == "Page"
         type_at_once(d, " :crash S1\n")
-        await d.until(lambda: d.where == "Lecture" and DIVERGED in d.text(), 20)
+        await d.until(lambda: d.where == "Lecture" and DIVERGED in d.text())
         assert d.log() == ["crash S1"]
 
 
@@ -137,7 +137,7 @@ async def test_followers_see_the_detour_and_cannot_act(comparison):
         await d.press("L")
         await d.command("crash p1")
     async with starting(Playground(first=Audience), SIZE) as d:
-        await d.until(lambda: "crash p1" in d.text() and "has diverged" in d.text(), 20)
+        await d.until(lambda: "crash p1" in d.text() and "has diverged" in d.text())
         seen = d.text().splitlines()[:-1]  # the verdicts may still be coming
         paste(d, "step\nstep")
         await d.press("colon", "B", "u", "down", "x", "c", "s", "w", "enter", "r", "W", "escape")

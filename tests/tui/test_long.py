@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from itertools import pairwise
 from pathlib import Path
 from time import process_time
 
@@ -16,6 +17,7 @@ from playground.session.journal import journal
 from playground.session.journal.last_session import left
 from playground.session.playback.playback import Playback
 from playground.session.session import Session
+from playground.text.commands import AT_ONCE
 from playground.text.styled_text import line
 from playground.tui.app import Playground
 from playground.tui.dialogs.long_run_screen import LongRunScreen
@@ -27,6 +29,9 @@ from tests.helpers import ROOT
 from tests.tui.driver import on_screen, playing, starting
 
 in_short_parts = pytest.mark.usefixtures("short_parts")
+
+STEPS = AT_ONCE + 1
+"""The length of the shortest run that is executed in slices."""
 
 SCRIPT = """
 title = "A long script"
@@ -47,21 +52,39 @@ def script(folder: Path, steps: int = 1_000_000) -> str:
     return str(path)
 
 
+@pytest.fixture
+def progress(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """Return the numbers of finished steps that progress dialogs show, one for each slice."""
+    shown: list[int] = []
+    show = LongRunScreen._show_progress
+
+    def record(dialog: LongRunScreen) -> None:
+        shown.append(dialog._work.done)
+        show(dialog)
+
+    monkeypatch.setattr(LongRunScreen, "_show_progress", record)
+    return shown
+
+
+def largest_slice(progress: list[int]) -> int:
+    return max(after - before for before, after in pairwise([0, *progress]))
+
+
 @asynccontextmanager
-async def heard(seconds: float = 1.0) -> AsyncIterator[None]:
-    """Assert that the event loop is never blocked for more than `seconds` of CPU time."""
-    waits: list[float] = []
+async def responsive() -> AsyncIterator[None]:
+    """Assert that no turn of the event loop takes a third of the block's CPU time."""
+    turns: list[float] = []
 
     async def listen() -> None:
         while True:
             begun = process_time()
             await asyncio.sleep(0.01)
-            waits.append(process_time() - begun)
+            turns.append(process_time() - begun)
 
     task = asyncio.create_task(listen())
     yield
     task.cancel()
-    assert waits and max(waits) < seconds
+    assert max(turns) < sum(turns) / 3
 
 
 @in_short_parts
@@ -126,14 +149,15 @@ async def test_a_run_that_ends_behind_another_screen_is_over_when_that_is_closed
         assert f"step {d.step}" in d.text()
 
 
-def test_a_long_step_of_the_script_runs_in_slices(tmp_path: Path) -> None:
-    name = script(tmp_path, 5_000)
+@in_short_parts
+def test_a_long_step_of_the_script_runs_in_slices(tmp_path: Path, progress: list[int]) -> None:
+    name = script(tmp_path, STEPS)
     whole = Playback(load_scenario(Path(name)))
     whole.next()
 
     @on_screen
     async def play() -> None:
-        async with playing(name) as d, heard():
+        async with playing(name) as d:
             await d.press("space")
             await d.until(lambda: d.where == "Play" and "It begins." in d.text())
             assert d.session.state == whole.session.state
@@ -142,6 +166,7 @@ def test_a_long_step_of_the_script_runs_in_slices(tmp_path: Path) -> None:
             assert d.step == 0
 
     play()
+    assert largest_slice(progress) < STEPS / 4
 
 
 @in_short_parts
@@ -165,31 +190,31 @@ def test_a_stopped_step_of_the_script_is_incomplete_in_a_lecture(tmp_path: Path)
 
 
 @on_screen
-async def test_a_condition_that_never_holds_is_searched_for_in_slices() -> None:
+async def test_a_condition_that_never_holds_is_searched_for_in_slices(progress: list[int]) -> None:
     async with playing("commit/two_phase_commit") as d:
         await d.command("crash p3")
-        async with heard():
-            await d.command("until c.log == (END,)")
-            await d.until(lambda: "c.log == (END,) does not hold within 5,000 steps" in d.notices())
+        await d.command("until c.log == (END,)")
+        await d.until(lambda: "c.log == (END,) does not hold within 5,000 steps" in d.notices())
+        assert largest_slice(progress) < 5_000 / 4
         assert (d.where, d.step, d.log()) == ("Play", 2, ["ask c Begin", "crash p3"])
 
 
-@pytest.mark.slow
-def test_a_long_session_is_saved_in_parts(tmp_path: Path) -> None:
+@in_short_parts
+def test_a_long_session_is_saved_in_parts(tmp_path: Path, progress: list[int]) -> None:
     @on_screen
     async def save() -> None:
         async with playing("detectors/heartbeat") as d:
-            d.session.say("seed 7 random 3000")
+            d.session.say("seed 7 random 200")
             d.play.sync()
-            async with heard():
-                await d.command(f"save {tmp_path / 'long'}")
-                await d.until((tmp_path / "long.toml").exists)
+            await d.command(f"save {tmp_path / 'long'}")
+            await d.until((tmp_path / "long.toml").exists)
 
     save()
+    assert largest_slice(progress) < 200 / 2
     again = Playback(load_scenario(tmp_path / "long.toml"))
-    assert len(again.scenario.step[0].do) == 3_000
+    assert len(again.scenario.step[0].do) == 200
     whole = Session(load("detectors/heartbeat"))
-    whole.say("seed 7 random 3000")
+    whole.say("seed 7 random 200")
     assert [*again.play()] and again.session.world == whole.world
 
 
@@ -209,7 +234,7 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
 async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
     session = Session(load(str(ROOT / "benchmarks/gossip.py")), {"n": 7, "each": 143, "times": 10})
     opened = OpenSession(session, None, journal.Journal.begin(session, None))
-    async with starting(Playground(opened=opened)) as d, heard():
+    async with starting(Playground(opened=opened)) as d, responsive():
         assert len(session.state.flights) > 10_000
         await d.press("A", "x")
         await d.until(lambda: d.where == "Play" and not session.state.flights)

@@ -13,6 +13,7 @@ from playground.text.terms import TERMS
 from playground.tui.screens.menu_entries import START, MenuEntry, all_entries, preview
 from playground.tui.screens.menu_preview import MESSAGES, NODES, first_screen
 from playground.tui.screens.menu_search import search
+from tests.conftest import CORE
 
 
 @pytest.fixture(scope="module")
@@ -50,9 +51,12 @@ def test_the_sample_queries_in_the_placeholder_find_something(offered: list[Menu
         assert search(offered, words), words
 
 
-@pytest.mark.parametrize("every", [10, pytest.param(1, marks=pytest.mark.slow)])
-def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], every: int) -> None:
-    for entry in [b for b in offered if b.kind == "scenario"][::every]:
+@pytest.mark.parametrize("core", [True, pytest.param(False, marks=pytest.mark.slow)])
+def test_every_scenario_has_a_first_screen(offered: list[MenuEntry], core: bool) -> None:
+    lessons = [b for b in offered if b.kind == "scenario"]
+    chosen = [b for b in lessons if (b.protocol.split("/")[-1] in CORE) == core]
+    assert chosen
+    for entry in chosen:
         seen = [plain(line) for line in first_screen(entry.name)]
         assert seen[:1] == ["The first screen:"] and len(seen) > 2, entry.name
         assert len(seen) <= NODES + MESSAGES + 4, entry.name

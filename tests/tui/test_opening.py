@@ -10,7 +10,7 @@ from time import monotonic, sleep
 import pexpect
 import pytest
 
-from tests.tui.driver import on_screen, playing
+from tests.tui.driver import PATIENCE, on_screen, playing
 
 WATCHED = """
 import gc, sys
@@ -39,7 +39,7 @@ main()
 
 
 def modules(noted: Path) -> set[str]:
-    until = monotonic() + 60
+    until = monotonic() + PATIENCE
     while not (noted.exists() and noted.read_text(encoding="utf-8")):
         assert monotonic() < until
         sleep(0.05)
@@ -59,7 +59,7 @@ def test_what_the_first_screen_does_not_need_is_loaded_after_it(
         env=os.environ | {"PYTHONPATH": root, "TERM": "xterm-256color"},
         dimensions=(40, 120),
         encoding="utf-8",
-        timeout=60,
+        timeout=PATIENCE,
     )
     child.expect_exact(" help")
     later = {

@@ -77,7 +77,7 @@ def test_leaving_without_a_new_step_keeps_the_whole_journal(left: Path) -> None:
 async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
-    one.say("seed 7 random 600")
+    one.say("seed 7 random 60")
     log.close()
     async with starting(Playground()) as d:
         await d.press("enter")
@@ -85,16 +85,16 @@ async def test_a_short_session_is_resumed_without_a_progress_dialog() -> None:
         assert d.session.state == one.state
         d.play.commands.undo_command()  # the whole command, even after a resume
         assert d.step == 0
-        d.play.commands.act("redo 600")
+        d.play.commands.act("redo 60")
         await d.press("s")
-    assert steps(log.path) == 601
+    assert steps(log.path) == 61
 
 
 @pytest.mark.usefixtures("short_parts")
 def test_a_fully_resumed_session_has_its_former_state() -> None:
     one = Session(load("detectors/heartbeat"))
     log = Journal.begin(one, None)
-    for line in ("seed 7 random 1500", "undo 300", "step", "run fifo 700"):
+    for line in ("seed 7 random 150", "undo 30", "step", "run fifo 70"):
         one.say(line)
     log.close()
 

@@ -1,6 +1,7 @@
 """The queue never moves during a session, and what must be read is in view."""
 
 from itertools import combinations, product
+from zlib import crc32
 
 import pytest
 from textual.geometry import Region
@@ -12,6 +13,10 @@ from playground.tui.screens.play_plan import LayoutChoices, Needs, compact_plan,
 from tests.tui.driver import on_screen, playing, starting
 
 SIZES = [(120, 40), (80, 24)]
+SAMPLE = [
+    case for case in product(scenarios.names(), SIZES) if crc32(repr(case).encode()) % 12 == 0
+]
+"""A twelfth of the scenarios at each size, chosen by name so that a new one displaces no other."""
 
 
 async def check_script(name, size):
@@ -36,8 +41,7 @@ async def test_space_never_moves_the_queue(name, size):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("size", SIZES)
-@pytest.mark.parametrize("name", sorted(scenarios.names())[::8])
+@pytest.mark.parametrize(("name", "size"), SAMPLE)
 @on_screen
 async def test_space_never_moves_the_queue_across_the_catalog(name, size):
     await check_script(name, size)

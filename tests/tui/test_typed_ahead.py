@@ -4,24 +4,16 @@ from __future__ import annotations
 
 import asyncio
 
-import pytest
 from textual import events
 from textual.keys import _character_to_key
 from textual.widgets import Input, Static
 
 from playground.session.journal import journal
 from playground.session.journal.last_session import left
-from playground.tui import typed_ahead
 from playground.tui.app import Playground
 from playground.tui.widgets.queue import Queue
 from tests.tui.driver import Driver, on_screen, playing, starting
 from tests.tui.test_ending import ended, start
-
-
-@pytest.fixture(autouse=True)
-def unhurried(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Raise the timeout, since a busy machine may be slow to handle a key."""
-    monkeypatch.setattr(typed_ahead, "TIMEOUT", 60)
 
 
 async def at_once(d: Driver, keys: str) -> None:
@@ -34,7 +26,7 @@ async def at_once(d: Driver, keys: str) -> None:
 
 
 def test_a_command_that_arrives_in_one_burst_is_executed() -> None:
-    child = start()
+    child = start(before="from playground.tui import typed_ahead; typed_ahead.TIMEOUT = 150")
     child.expect_exact(" help")
     child.send(" :drop m8\r:deliver m7\rq")
     assert ended(child)[1] == 0
@@ -88,10 +80,7 @@ class Stuck(Static, can_focus=True):
 
 
 @on_screen
-async def test_a_stuck_key_handler_delays_the_next_key_only_briefly(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setattr(typed_ahead, "TIMEOUT", 0.5)
+async def test_a_stuck_key_handler_delays_the_next_key_only_briefly() -> None:
     async with playing("consensus/paxos") as d:
         begun = d.step
         stuck = Stuck()

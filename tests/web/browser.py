@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import shutil
+import subprocess
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from functools import partial
+from functools import cache, partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -20,8 +21,13 @@ SCREEN = """[...document.querySelectorAll(".xterm-rows > div")]
     .map((row) => row.textContent.replaceAll("\\u00a0", " ")).join("\\n")"""
 
 
+@cache
 def executable() -> str | None:
-    return next(filter(None, map(shutil.which, NAMES)), None)
+    """Return the path of a working Chromium. A command of its name may be only a stub."""
+    for path in filter(None, map(shutil.which, NAMES)):
+        if subprocess.run([path, "--version"], capture_output=True, check=False).returncode == 0:
+            return path
+    return None
 
 
 @contextmanager

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from tests.tui.conftest import home, no_valence, parsed_once, patient_pilots  # noqa: F401
+from tests.tui.conftest import home, no_valence, quick_apps  # noqa: F401
 from tests.web import browser
 
 CLASS = {
@@ -74,6 +74,6 @@ def write_class(folder: Path) -> Path:
 def chromium() -> Iterator[Any]:
     pytest.importorskip("playwright")
     if browser.executable() is None:
-        pytest.skip("there is no Chromium on the PATH")
+        pytest.skip("there is no working Chromium on the PATH")
     with browser.chromium() as launched:
         yield launched

@@ -13,7 +13,7 @@ import pytest
 
 from tests.web.browser import Tab
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(1200)]
+pytestmark = pytest.mark.timeout(600)
 
 
 @pytest.fixture

@@ -199,13 +199,12 @@ async def test_a_reload_resumes_a_run_in_its_course_and_as_a_lecture(browser: Br
         await d.press("space", "space", "d", "u", "x", "L")
         before = state(d.session)
     async with browser.reloading() as d:
-        await d.until(lambda: d.where == "Lecture", 20)
+        await d.until(lambda: d.where == "Lecture")
         assert state(d.session) == before and d.play.opened.place.number == 1
         await from_page(d, "action", "menu")
         assert d.where == "Contents"
 
 
-@pytest.mark.slow
 @on_screen
 async def test_a_reload_resumes_a_comparison_off_its_script(browser: Browser) -> None:
     async with browser.visiting("?open=coordinator_dies&until=1") as d:
@@ -223,9 +222,9 @@ async def test_a_bad_link_leads_to_the_menu_where_an_upload_opens(browser: Brows
         assert "Week one" in d.text() and "Put words in its mouth" in d.text()
         content = b64encode(scenarios.find("px_duel").read_bytes()).decode()
         await from_page(d, "upload", {"name": "mine.toml", "base64": content})
-        await d.until(lambda: d.where == "Play", 20)
-        await d.until(lambda: d.app.focused is not None, 20)
+        await d.until(lambda: d.where == "Play")
+        await d.until(lambda: d.app.focused is not None)
         await d.press("q", "ctrl+q", "E", "question_mark")
-        await d.until(lambda: d.where == "HelpScreen", 20)
+        await d.until(lambda: d.where == "HelpScreen")
         listed = [item.value for item in d.app.screen._items]
         assert "save" in listed and not {"quit", "reload"} & {*listed}

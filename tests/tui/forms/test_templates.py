@@ -13,7 +13,6 @@ from playground.tui.forms.templates import TEMPLATES
 
 
 @pytest.mark.parametrize("name", catalog.names())
-@pytest.mark.sampled
 def test_every_template_is_valid(name: str) -> None:
     session = Session(catalog.load(name))
     for line in workload(session):

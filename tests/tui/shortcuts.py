@@ -1,0 +1,51 @@
+"""Skips work that hundreds of apps in one process would repeat with the same result.
+
+Tests on a pseudo-terminal and in a browser run the app without these shortcuts.
+"""
+
+from __future__ import annotations
+
+import gc
+from functools import cache
+from typing import Any
+
+import pytest
+from textual._compositor import Compositor
+from textual.css.model import RuleSet
+from textual.css.stylesheet import Stylesheet
+
+from playground.tui import base_app
+from playground.tui.screens import menu_entries
+
+
+def paint_on_demand(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Skip drawing frames; the screen is rendered only when a test reads it."""
+    monkeypatch.setattr(Compositor, "render_update", _render_only_screenshots)
+
+
+def share_start_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Share style sheets and the packaged menu entries, and leave the garbage collector alone."""
+    monkeypatch.setattr(Stylesheet, "_parse_rules", _parse_once)
+    monkeypatch.setattr(menu_entries, "_packaged", _packaged_once)
+    monkeypatch.setattr(base_app, "SETTLING", 3600)
+    monkeypatch.setattr(base_app, "YOUNG", gc.get_threshold()[0])
+
+
+_render = Compositor.render_update
+_parse = Stylesheet._parse_rules
+_parsed: dict[object, list[RuleSet]] = {}
+_packaged_once = cache(menu_entries._packaged)
+
+
+def _render_only_screenshots(compositor: Compositor, full: bool = False, **how: Any) -> Any:
+    if full:
+        return _render(compositor, full, **how)
+    compositor._dirty_regions.clear()
+    return None
+
+
+def _parse_once(sheet: Stylesheet, *source: Any, **how: Any) -> list[RuleSet]:
+    key = source, *how.items(), *sheet._variables.items()
+    if key not in _parsed:
+        _parsed[key] = _parse(sheet, *source, **how)
+    return _parsed[key]
