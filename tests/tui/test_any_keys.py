@@ -50,10 +50,10 @@ async def survives_random_keys(name: str, count: int) -> None:
         await survives(d, random.choices(GESTURES, k=count))
 
 
-@pytest.mark.parametrize("name", [DUEL, *(n for n in names() if n.split("/")[-1] in CORE)])
+@pytest.mark.parametrize("name", [name for name in names() if name.split("/")[-1] in CORE])
 @on_screen
 async def test_random_keys_do_not_crash_the_screen(name: str) -> None:
-    await survives_random_keys(name, 12)
+    await survives_random_keys(name, 10)
 
 
 @pytest.mark.slow

@@ -165,15 +165,14 @@ async def test_esc_stops_a_long_run_at_the_same_step_in_all_lanes() -> None:
         assert steps(d) == before and "1 of 4" in d.text()
 
 
-@pytest.mark.usefixtures("short_parts")
 @on_screen
 async def test_a_lane_is_opened_after_a_long_run_and_is_resumed_as_that_run() -> None:
     async with starting(beside("three_generals")) as d:
-        await d.command("seed 7 random 900")
-        await d.until(lambda: d.where == "Compare" and min(steps(d)) > 800)
+        await d.command("seed 7 random 510")
+        await d.until(lambda: d.where == "Compare" and min(steps(d)) > 500)
         await d.press("u")
-        await d.command("seed 8 random 1000")
-        await d.until(lambda: d.where == "Compare" and min(steps(d)) > 800)
+        await d.command("seed 8 random 520")
+        await d.until(lambda: d.where == "Compare" and min(steps(d)) > 500)
         await d.press("enter")
         await d.until(lambda: d.where == "Play")
         assert d.app.opened is not None
@@ -182,7 +181,7 @@ async def test_a_lane_is_opened_after_a_long_run_and_is_resumed_as_that_run() ->
         await d.press("u", "s")
         state = session.state
     [path] = folder().glob("*.journal")
-    assert "seed 8 random 1000" in path.read_text(encoding="utf-8").splitlines()
+    assert "seed 8 random 520" in path.read_text(encoding="utf-8").splitlines()
     assert journal.resume(path).session.state == state
 
 

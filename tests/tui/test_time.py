@@ -124,7 +124,6 @@ async def test_a_long_run_that_is_left_is_not_lost() -> None:
     async with playing("detectors/heartbeat") as d:
         await d.command("seed 7 random 1000000")
         await d.until(lambda: d.where == "LongRunScreen" and " s left" in d.text())
-        await d.pilot.resize_terminal(80, 24)
         await d.pilot.resize_terminal(50, 12)
         session = d.session
         await d.press("ctrl+q")

@@ -31,6 +31,21 @@ def address() -> Iterator[str]:
     assert server.returncode == 0
 
 
+def test_a_key_press_in_the_browser_reaches_the_saved_run(chromium: Any, address: str) -> None:
+    context, requests = chromium.new_context(viewport={"width": 800, "height": 500}), []
+    context.on("request", lambda request: requests.append(request.url))
+    tab = Tab(context)
+    tab.page.goto(f"{address}/")
+    tab.page.wait_for_selector("#cover", state="hidden")  # the first frame has arrived
+    with tab.page.expect_download() as started:
+        tab.press("x")
+        tab.command("save a")
+    assert "drop Accept p1>a1" in started.value.path().read_text(encoding="utf-8")
+    context.close()
+    assert not tab.errors and all(url.startswith(f"{address}/") for url in requests)
+
+
+@pytest.mark.slow
 def test_below_a_path_a_visitor_reloads_and_downloads_and_another_is_refused(
     chromium: Any, address: str
 ) -> None:

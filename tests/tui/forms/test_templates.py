@@ -8,8 +8,10 @@ from playground.catalog import catalog
 from playground.session.playback.conditions import read
 from playground.session.session import Session
 from playground.session.simulate import workload
+from playground.text.grammar import parse
 from playground.tui.forms.suggest import completions
 from playground.tui.forms.templates import TEMPLATES
+from playground.values import replace
 
 
 @pytest.mark.parametrize("name", catalog.names())
@@ -21,7 +23,7 @@ def test_every_template_is_valid(name: str) -> None:
         for line in completions(session, f"{verb} "):
             if verb in ("run", "seed"):
                 here = session.state.step
-                session.say(line)
+                session.do(replace(parse(line), steps=3))  # a longer run is no more valid
                 session.say(f"goto {here}")
             elif verb == "until":
                 condition = read(session, line.removeprefix("until "))
