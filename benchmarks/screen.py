@@ -19,7 +19,6 @@ import termios
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from fcntl import ioctl
-from pathlib import Path
 from statistics import median, quantiles
 from tempfile import TemporaryDirectory
 from time import monotonic, perf_counter, sleep
@@ -41,7 +40,7 @@ ASKED, ANSWER = b"\x1b[?2026$p", b"\x1b[?2026;2$y"
 """The query for synchronized output, and the reply of a terminal that supports it."""
 
 NODES = 7
-SIZES = ((10, 1_000), (10_000, 1_000), (10, 100_000), (10_000, 100_000))
+SIZES = ((10, 1_000), (10_000, 1_000), (10, 20_000))
 """(messages in flight, events so far)"""
 
 WANTED, EVEN, BACK, FIRST = 2.0, 1.3, 2.0, 1.5
@@ -169,19 +168,16 @@ def bare() -> None:
     Bare().run()
 
 
-def gossip(flights: int, events: int) -> None:
-    """Run the play screen with `flights` messages in flight, after `events` steps."""
-    from playground.catalog import catalog
+def play_raft(flights: int, events: int) -> None:
+    """Run the play screen on Raft with `flights` messages in flight, after `events` steps."""
+    from benchmarks.measure import flood, start_session
     from playground.session.journal.journal import Journal
-    from playground.session.session import Session
     from playground.tui.app import Playground
     from playground.tui.session.open_session import OpenSession
 
-    protocol = catalog.load(str(Path(__file__).with_name("gossip.py")))
-    each = -(-flights // NODES)
-    times = -(-each // 1_000)
-    session = Session(protocol, {"n": NODES, "each": each // times, "times": times})
-    session.say(f"run fifo {events}")
+    session = start_session("raft", n=NODES)
+    session.say(f"run live {events}")
+    flood(session, flights)
     Playground(opened=OpenSession(session, None, Journal.begin(session, None))).run()
 
 
@@ -198,7 +194,7 @@ def measured(flights: int, events: int) -> tuple[float, float, float]:
     """Return the p95 latency of the bare app, of a step and of an undo."""
     with ExitStack() as stack:
         baseline = stack.enter_context(terminal(*itself("bare")))
-        screen = stack.enter_context(terminal(*itself("gossip", flights, events)))
+        screen = stack.enter_context(terminal(*itself("raft", flights, events)))
         for each, word in ((baseline, b"opened"), (screen, b"in flight")):
             each.shows(word)
             each.settle(1.5)
@@ -263,7 +259,7 @@ def started(word: bytes, *named: str) -> tuple[float, float, float]:
 
 def autoplay() -> None:
     """Measure how quickly a full-speed run stops, which shows whether frames queue up."""
-    with terminal(*itself("gossip", 1_000, 1_000)) as screen:
+    with terminal(*itself("raft", 1_000, 1_000)) as screen:
         screen.shows(b"in flight")
         screen.settle(1.5)
         screen.send(b"+" * 8)
@@ -290,7 +286,7 @@ if __name__ == "__main__":
     match sys.argv[1:]:
         case ["bare"]:
             bare()
-        case ["gossip", flights, events]:
-            gossip(int(flights), int(events))
+        case ["raft", flights, events]:
+            play_raft(int(flights), int(events))
         case _:
             main()

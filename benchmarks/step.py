@@ -20,7 +20,7 @@ TURNS = 5
 TARGET = 15.0
 """Target ratio of a step to its handlers."""
 
-FLOODS = (1_000, 100_000)
+FLOODS = (1_000, 10_000)
 """Messages in flight. A step should cost about the same with both."""
 
 

@@ -7,6 +7,7 @@ import logging
 import os
 import re
 import signal
+import sys
 from collections import defaultdict
 from collections.abc import Iterator
 from hashlib import blake2b
@@ -25,6 +26,7 @@ settings.load_profile("seeded")
 
 # Else each subprocess of a test would compile the whole project again.
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+sys.dont_write_bytecode = False
 
 # A shell starts background jobs with Ctrl-C ignored, which the processes of tests would inherit.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
@@ -62,8 +64,10 @@ _CORE_CASE = re.compile(rf"\b({'|'.join(CORE)})\b")
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects by marker
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     sweeps = defaultdict(list)
+    paths = {item.path for item in items}
+    long = {path for path in paths if any(map(path.is_relative_to, LONG_RUNS))}
     for item in items:
-        if any(item.path.is_relative_to(place) for place in LONG_RUNS):
+        if item.path in long:
             item.add_marker("no_cover")
         if item.get_closest_marker("sampled") and not item.get_closest_marker("slow"):
             sweeps[item.nodeid.partition("[")[0]].append(item)

@@ -232,7 +232,9 @@ async def test_of_a_long_log_the_last_thousand_lines_are_copied() -> None:
 @pytest.mark.slow
 @on_screen
 async def test_ten_thousand_messages_are_dropped_in_parts() -> None:
-    session = Session(load(str(ROOT / "benchmarks/gossip.py")), {"n": 7, "each": 143, "times": 10})
+    session = Session(
+        load(str(ROOT / "tests/protocol/examples/rumours.py")), {"n": 7, "each": 143, "times": 10}
+    )
     opened = OpenSession(session, None, journal.Journal.begin(session, None))
     async with starting(Playground(opened=opened)) as d, responsive():
         assert len(session.state.flights) > 10_000
